@@ -9,7 +9,7 @@ import { fileURLToPath } from 'node:url';
 import { OWNER } from '@aepkit/access';
 import { ownerTokenFile, proveOwner } from '@aepkit/access/internal/owner-token';
 import { args, median, openBench, size } from '@aepkit/bench-kit';
-import { SILENT_LOG } from '@aepkit/endpoint/internal';
+import { SILENT_LOGGER } from '@aepkit/endpoint/internal';
 import { createId } from '@aepkit/envelope';
 import { openData } from '@aepkit/history/storage/maintenance';
 import { gate } from '@aepkit/taxonomy';
@@ -162,7 +162,7 @@ const uploaders = Array.from({ length: LAPTOPS }, (_, index) => {
     settings: { url: `${central.url}/`, capture: 'metadata' },
     id: createId(),
     history,
-    log: SILENT_LOG,
+    logger: SILENT_LOGGER,
   });
 });
 const hookMs = new Map([

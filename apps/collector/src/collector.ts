@@ -1,6 +1,6 @@
 import { type Endpoint, type GivenValues, startEndpoint } from '@aepkit/endpoint';
 import { PROTOCOLS } from '@aepkit/endpoint/plugins';
-import type { Log } from '@aepkit/plugin';
+import type { Logger } from '@aepkit/plugin';
 
 import { postgresPlugin } from './provided-log.js';
 import { collectorStore } from './store.js';
@@ -32,7 +32,7 @@ export type CollectorSettings = GivenValues<typeof COLLECTOR>;
  */
 export function startCollector(
   settings: CollectorSettings = {},
-  { log }: { readonly log?: Log | undefined } = {},
+  { logger }: { readonly logger?: Logger | undefined } = {},
 ): Promise<Endpoint> {
-  return startEndpoint({ ...COLLECTOR, sources: { options: settings }, log });
+  return startEndpoint({ ...COLLECTOR, sources: { options: settings }, logger });
 }

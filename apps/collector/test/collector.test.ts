@@ -6,7 +6,7 @@ import {
   readOwnerToken,
   writeOwnerToken,
 } from '@aepkit/access/internal/owner-token';
-import { buildSession, reservePort, tempDir, watchLog } from '@aepkit/testkit';
+import { buildSession, reservePort, tempDir, watchLogger } from '@aepkit/testkit';
 import { replaceFile } from '@aepkit/utils/files';
 import { expect, it } from 'vitest';
 
@@ -52,8 +52,8 @@ it("a second collector on a data folder leaves the first one's owner token alone
   const first = await start({ data: dir.path });
   await expect(start({ data: dir.path })).rejects.toThrow('another server is writing');
 
-  const { log, messages } = watchLog();
-  const second = await start({ data: dir.path, store: dir.file('second') }, { log });
+  const { logger, messages } = watchLogger();
+  const second = await start({ data: dir.path, store: dir.file('second') }, { logger });
   expect(messages.map(([text]) => text)).toEqual([expect.stringContaining(first.url)]);
   await second.close();
   expect(await readOwnerToken(ownerTokenFile(dir.path))).toMatchObject({ url: first.url });

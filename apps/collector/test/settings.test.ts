@@ -5,7 +5,7 @@ import { checkConfiguration } from '@aepkit/endpoint';
 import { memoryLog } from '@aepkit/hub';
 import { chooseLimit, DEFAULT_RETENTION_MS } from '@aepkit/hub/durable';
 import { definePlugin, type LogOptions } from '@aepkit/plugin';
-import { buildSession, tempDir, watchLog } from '@aepkit/testkit';
+import { buildSession, tempDir, watchLogger } from '@aepkit/testkit';
 import { replaceBuiltins } from '@aepkit/testkit/system';
 import { expect, it, vi } from 'vitest';
 
@@ -46,8 +46,8 @@ it('a forgotten --store-days does too, and a lower one is announced', async () =
   await using dir = await tempDir();
   const settings = { data: dir.path, store: 'mine://a', plugins: [mine] };
   await expect(start(settings)).rejects.toThrow('start with --store-days 30.');
-  const { log, until } = watchLog();
-  await start({ ...settings, 'store-days': 7 }, { log });
+  const { logger, until } = watchLogger();
+  await start({ ...settings, 'store-days': 7 }, { logger });
   await until(/deleting Events beyond 7 days. The log had a limit of 30 days/);
 });
 
@@ -60,8 +60,10 @@ it('--store-days applies to a folder', async () => {
 
   const later = Date.now() + 8 * DAY_MS;
   using _clock = vi.spyOn(Date, 'now').mockReturnValue(later);
-  const { log, until } = watchLog();
-  expect(await replay((await start({ data: dir.path, 'store-days': 7 }, { log })).url)).toEqual([]);
+  const { logger, until } = watchLogger();
+  expect(await replay((await start({ data: dir.path, 'store-days': 7 }, { logger })).url)).toEqual(
+    [],
+  );
   await until(/deleted 3 old Events/);
 });
 
@@ -70,8 +72,8 @@ it("a limit that doesn't fit on the store's disk is named at the start", async (
   const statfs = (path: string) =>
     Promise.resolve({ bavail: path.endsWith('volume') ? 1e8 : 1e12, bsize: 1, blocks: 1e12 });
   replaceBuiltins(promises, { statfs });
-  const { log, until } = watchLog();
-  const { url } = await start({ data: dir.path, store: dir.file('volume') }, { log });
+  const { logger, until } = watchLogger();
+  const { url } = await start({ data: dir.path, store: dir.file('volume') }, { logger });
   await until(/room for about 93 MB.*Lower --store-mb/);
   expect(await (await fetch(`${url}/metrics`)).text()).toContain('aep_disk_free_bytes 100000000\n');
 });

@@ -1,6 +1,6 @@
 import { type Endpoint, type GivenValues, startEndpoint } from '@aepkit/endpoint';
 import { PROTOCOLS } from '@aepkit/endpoint/plugins';
-import type { Log } from '@aepkit/plugin';
+import type { Logger } from '@aepkit/plugin';
 
 import { relayStore } from './store.js';
 
@@ -26,7 +26,7 @@ export type RelaySettings = GivenValues<typeof RELAY>;
  */
 export function startRelay(
   settings: RelaySettings = {},
-  { log }: { readonly log?: Log | undefined } = {},
+  { logger }: { readonly logger?: Logger | undefined } = {},
 ): Promise<Endpoint> {
-  return startEndpoint({ ...RELAY, sources: { options: settings }, log });
+  return startEndpoint({ ...RELAY, sources: { options: settings }, logger });
 }

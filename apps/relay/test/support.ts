@@ -2,7 +2,7 @@ import { fileURLToPath } from 'node:url';
 
 import type { Endpoint } from '@aepkit/endpoint';
 import type { WireEvent } from '@aepkit/envelope';
-import { type Launched, launchNode, type WatchedLog, watchLog } from '@aepkit/testkit';
+import { type Launched, launchNode, type WatchedLogger, watchLogger } from '@aepkit/testkit';
 
 import { startRelay } from '../src/index.js';
 
@@ -100,9 +100,12 @@ export async function stream(
 export async function reading(
   upstreams: readonly string[],
   given: Parameters<typeof startRelay>[0] = {},
-): Promise<{ relay: Endpoint } & WatchedLog> {
-  const watched = watchLog();
-  const relay = await startRelay({ port: 0, upstream: upstreams, ...given }, { log: watched.log });
+): Promise<{ relay: Endpoint } & WatchedLogger> {
+  const watched = watchLogger();
+  const relay = await startRelay(
+    { port: 0, upstream: upstreams, ...given },
+    { logger: watched.logger },
+  );
   await watched.until(/^reading from upstream/, upstreams.length);
   return { relay, ...watched };
 }

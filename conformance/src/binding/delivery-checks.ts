@@ -99,7 +99,7 @@ export const SEND_CHECKS: readonly BindingCheck[] = [
   },
   {
     name: 'large-batch',
-    rule: 'More Events than maxBatch still arrive, all of them and in order',
+    rule: 'More Events than maxBatchEvents still arrive, all of them and in order',
     section: 'AEP-0003 §3.2',
     async run(trial) {
       const events = trial.events(MAX_BATCH + 1);

@@ -20,7 +20,7 @@ async function subscribe(log: EventLog, trial: LogTrial, cursor: string): Promis
   };
   const principal = { name: 'ada', scopes: new Set(['observe'] as const), authenticated: true };
   const filter = { value: { session: trial.session } };
-  const connection = createHub({ log }).connect({ sink, principal });
+  const connection = createHub({ events: log }).connect({ sink, principal });
   await connection.subscribe({ id: 'all', from: 'all', live: false, filter, cursor }).done;
   return received;
 }

@@ -109,7 +109,7 @@ export const CHECKS: readonly LogCheck[] = [
     name: 'senders',
     rule: "Behind a hub, only a session's first sender can add to it",
     async run(log, trial) {
-      const hub = createHub({ log });
+      const hub = createHub({ events: log });
       await sendAs(hub, 'ada', trial.events(0));
       await rejects(sendAs(hub, 'kim', trial.events(0)), SESSION_TAKEN);
       await rejects(sendAs(hub, 'kim', trial.events(1)), SESSION_TAKEN);
@@ -148,9 +148,9 @@ export const CHECKS: readonly LogCheck[] = [
     rule: 'Events, their deduplication and their senders survive a restart',
     needs: 'durable',
     async run(before, trial) {
-      await sendAs(createHub({ log: before }), 'ada', trial.events(0, 1));
+      await sendAs(createHub({ events: before }), 'ada', trial.events(0, 1));
       const log = await trial.restart();
-      const hub = createHub({ log });
+      const hub = createHub({ events: log });
       await rejects(sendAs(hub, 'kim', trial.events(3)), SESSION_TAKEN);
       deepStrictEqual(await sendAs(hub, 'ada', trial.events(1, 2)), {
         admissions: ['duplicate', 'admitted'],

@@ -15,7 +15,7 @@ const REFUSED = { code: 'command-refused' };
 
 /** A hub in front of the log, whose agent `ada` has claimed the trial's session. */
 async function openHub(log: EventLog, trial: LogTrial) {
-  const hub = createHub({ log, commands: createRouter() });
+  const hub = createHub({ events: log, commands: createRouter() });
   const delivered: WireEvent[] = [];
   const peer = (name: string) => ({
     id: name,

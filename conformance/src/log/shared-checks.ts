@@ -18,7 +18,7 @@ function startProcess(log: EventLog) {
   ok(log.shared !== undefined, 'the log must be shared each time that it is opened');
   const probed: string[] = [];
   const router = log.shared.createRouter({ probe: ({ id }) => probed.push(id) });
-  const hub = createHub({ log, commands: router });
+  const hub = createHub({ events: log, commands: router });
   const committed = new Set<string>();
   log.onCommit(({ events }) => events.forEach(({ event }) => committed.add(event.id)));
 
@@ -113,7 +113,7 @@ export const SHARED_CHECKS: readonly LogCheck[] = [
     async run(log, trial) {
       const other = await trial.open();
       const send = (through: EventLog, name: string, seq: number) =>
-        sendAs(createHub({ log: through }), name, trial.events(seq));
+        sendAs(createHub({ events: through }), name, trial.events(seq));
       await send(log, 'ada', 0);
       deepStrictEqual(await other.findOwner?.(trial.session), 'ada', 'findOwner must know it');
       await rejects(send(other, 'kim', 1), { code: 'session-taken' });

@@ -10,7 +10,7 @@ export interface FilterLimits {
    *
    * @defaultValue 65_536 (64 KiB)
    */
-  readonly maxTextBytes?: number | undefined;
+  readonly maxFilterBytes?: number | undefined;
   /**
    * Maximum total number of values and patterns. A filter with more is rejected as
    * `too-many-values`.
@@ -20,7 +20,7 @@ export interface FilterLimits {
   readonly maxValues?: number | undefined;
 }
 
-export const DEFAULT_LIMITS: Resolved<FilterLimits> = { maxTextBytes: 65_536, maxValues: 1_000 };
+export const DEFAULT_LIMITS: Resolved<FilterLimits> = { maxFilterBytes: 65_536, maxValues: 1_000 };
 
 /** Counts what one filter uses, and throws a {@link FilterError} once it exceeds a limit. */
 export class Budget {
@@ -33,11 +33,11 @@ export class Budget {
   }
 
   spendBytes(text: string, path: string): void {
-    const { maxTextBytes } = this.#limits;
+    const { maxFilterBytes } = this.#limits;
     // Each UTF-16 unit takes at least one byte, so an overlong string doesn't need to be scanned.
-    this.#bytes += text.length > maxTextBytes ? text.length : utf8Length(text);
-    if (this.#bytes > maxTextBytes) {
-      throw new FilterError('too-large', path, `more than ${maxTextBytes} bytes`);
+    this.#bytes += text.length > maxFilterBytes ? text.length : utf8Length(text);
+    if (this.#bytes > maxFilterBytes) {
+      throw new FilterError('too-large', path, `more than ${maxFilterBytes} bytes`);
     }
   }
 

@@ -22,8 +22,8 @@ export function parseFilter(text: string, limits: FilterLimits = {}): Filter {
   if (typeof text !== 'string') {
     throw new TypeError('pass the filter as JSON text. For an object, use compileFilter');
   }
-  const { maxTextBytes } = resolveLimits(limits, DEFAULT_LIMITS);
-  return compileValue(readJson(text, maxTextBytes), limits);
+  const { maxFilterBytes } = resolveLimits(limits, DEFAULT_LIMITS);
+  return compileValue(readJson(text, maxFilterBytes), limits);
 }
 
 function readJson(text: string, maxBytes: number): unknown {

@@ -90,13 +90,15 @@ describe('size and shape', () => {
       expect(
         codeOf(() =>
           parseFilter(`{"agent":${'['.repeat(depth)}${']'.repeat(depth)}}`, {
-            maxTextBytes: Infinity,
+            maxFilterBytes: Infinity,
           }),
         ),
       ).not.toBe('accepted');
       expect(
         codeOf(() =>
-          parseFilter('{"a":'.repeat(depth) + '1' + '}'.repeat(depth), { maxTextBytes: Infinity }),
+          parseFilter('{"a":'.repeat(depth) + '1' + '}'.repeat(depth), {
+            maxFilterBytes: Infinity,
+          }),
         ),
       ).not.toBe('accepted');
     }

@@ -9,7 +9,7 @@ const ids = (count: number): string[] => Array.from({ length: count }, (_, i) =>
 
 describe('the limits of a filter', () => {
   it.each([0, -1, 1.5, NaN, -Infinity, '5'])('parseFilter rejects %j as a limit', (value) => {
-    for (const name of ['maxTextBytes', 'maxValues']) {
+    for (const name of ['maxFilterBytes', 'maxValues']) {
       expect(() => compileFilter({}, { [name]: value })).toThrow(RangeError);
     }
   });
@@ -38,22 +38,22 @@ describe('the limits of a filter', () => {
     );
   });
 
-  it('parseFilter accepts maxTextBytes bytes, but not one more', () => {
+  it('parseFilter accepts maxFilterBytes bytes, but not one more', () => {
     const text = '{"agent":"aé"}';
     expect(new TextEncoder().encode(text)).toHaveLength(15);
-    expect(parseFilter(text, { maxTextBytes: 15 }).source.agent).toBe('aé');
-    expect(() => parseFilter(text, { maxTextBytes: 14 })).toThrow(
+    expect(parseFilter(text, { maxFilterBytes: 15 }).source.agent).toBe('aé');
+    expect(() => parseFilter(text, { maxFilterBytes: 14 })).toThrow(
       expect.objectContaining({ code: 'too-large', path: '$', wireCode: 'limit-exceeded' }),
     );
     expect(
-      parseFilter(`{"agent":"${'a'.repeat(100_000)}"}`, { maxTextBytes: Infinity }).sessions,
+      parseFilter(`{"agent":"${'a'.repeat(100_000)}"}`, { maxFilterBytes: Infinity }).sessions,
     ).toBeUndefined();
   });
 
   it('compileFilter counts keys, strings and long integers in bytes if there is no text', () => {
-    expect(compileFilter({ agent: 'aé' }, { maxTextBytes: 8 }).source.agent).toBe('aé');
+    expect(compileFilter({ agent: 'aé' }, { maxFilterBytes: 8 }).source.agent).toBe('aé');
     for (const filter of [{ agent: 'aé' }, { abcde: ['é'] }, { abc: 100_000n ** 4n }]) {
-      expect(() => compileFilter(filter, { maxTextBytes: 6 })).toThrow(
+      expect(() => compileFilter(filter, { maxFilterBytes: 6 })).toThrow(
         expect.objectContaining({ code: 'too-large' }),
       );
     }

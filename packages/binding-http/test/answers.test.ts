@@ -134,7 +134,7 @@ it('HTTP binding answers as recorded in answers.txt, byte for byte', async () =>
     binding: {
       maxEventBytes: 1000,
       maxBodyBytes: 4000,
-      maxBatch: 5,
+      maxBatchEvents: 5,
       endpoints: { stream: '/stream', socket: '/socket' },
     },
     log: (log: EventLog) => failing(log, state),

@@ -381,7 +381,7 @@ describe('a body that is too large', () => {
     for (const [name, limit, events] of [
       ['maxEventBytes', size, 2],
       ['maxBodyBytes', (size + 1) * 3, 3],
-      ['maxBatch', 4, 4],
+      ['maxBatchEvents', 4, 4],
     ] as const) {
       expect([name, await status({ [name]: limit + 1 }, events)]).toEqual([name, 202]);
       expect([name, await status({ [name]: limit }, events)]).toEqual([name, 202]);

@@ -426,7 +426,7 @@ describe('POST /events', () => {
     const backend = createBackend({
       hub: at.hub,
       access: new Access({ host: '127.0.0.1' }),
-      onRejection: (_binding, rejection) => {
+      onRejected: (_binding, rejection) => {
         rejections.push(rejection);
         throw new Error('counter');
       },

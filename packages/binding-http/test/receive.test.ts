@@ -48,7 +48,7 @@ it.each<[string, Request, ReceiveOptions, object]>([
   ['a command', request(lines([one, command])), {}, { error: 'command-refused', index: 1 }],
   ['a large Event', request(one.json), { maxEventBytes: 10 }, { status: 413 }],
   ['a large body', request(lines([one])), { maxBodyBytes: one.json.length }, { status: 413 }],
-  ['too many Events', request(lines(buildSession(3))), { maxBatch: 2 }, { status: 413 }],
+  ['too many Events', request(lines(buildSession(3))), { maxBatchEvents: 2 }, { status: 413 }],
   ['an Event over 1 MiB, by default', request('x'.repeat(1_048_577)), {}, { status: 413 }],
 ])('receiveEvents refuses %s without calling back', async (_, refused, options, expected) => {
   const handle = vi.fn();

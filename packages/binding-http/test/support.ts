@@ -56,14 +56,14 @@ export async function endpoint(options: EndpointOptions = {}): Promise<Endpoint>
   log.onCommit(({ events }) => {
     for (const event of events) kept.push(event.json);
   });
-  const hub = createHub({ id: 'test', log, ...options.hub });
+  const hub = createHub({ id: 'test', events: log, ...options.hub });
   const rejections: RejectedRequest[] = [];
   const access = new Access({ host: '127.0.0.1', ...options.access });
   const app = new Hono();
   const backend = createBackend({
     hub,
     access,
-    onRejection: (_binding, rejection) => rejections.push(rejection),
+    onRejected: (_binding, rejection) => rejections.push(rejection),
     ...options.binding,
   });
   app.route(options.prefix ?? '/', httpBinding(backend, options.binding));

@@ -23,7 +23,7 @@ import { type WakeReason, Watcher } from './watcher.js';
  * files aren't read: a `lost` item tells you if one may hold lines that you haven't received.
  *
  * Iteration ends, and all files are closed, when `signal` aborts or you break out of the loop. With
- * `once`, it ends after the existing lines. The follower never reads ahead of its caller.
+ * `live: false`, it ends after the existing lines. The follower never reads ahead of its caller.
  *
  * @throws RangeError or TypeError if an option is invalid
  * @throws {@link JsonlFollowError} `invalid-position` if `from` is malformed; while iterating,
@@ -117,7 +117,7 @@ export class JsonlFollower implements AsyncIterable<FollowItem> {
         yield* this.#readCurrent();
         yield* this.#lateFiles.read();
         yield* this.#followPath(reason);
-        if (this.#settings.once === true) return;
+        if (this.#settings.live === false) return;
       }
     } catch (cause) {
       throw followError(cause, this.#path);

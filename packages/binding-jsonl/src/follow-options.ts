@@ -17,10 +17,10 @@ export interface FollowOptions extends Pick<JsonlReaderOptions, 'maxLineBytes'> 
   /** Ends the iteration when aborted. */
   readonly signal?: AbortSignal | undefined;
   /**
-   * Ends the iteration after the existing lines, instead of waiting for more.
-   * @defaultValue false
+   * Set to `false` to end after the existing lines, instead of waiting for more.
+   * @defaultValue true
    */
-  readonly once?: boolean | undefined;
+  readonly live?: boolean | undefined;
   /**
    * Poll interval in milliseconds. `Infinity` disables polling.
    * @defaultValue 1_000

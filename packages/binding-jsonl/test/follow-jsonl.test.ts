@@ -182,12 +182,12 @@ describe('followJsonl', () => {
   it('follower computes a position once, and resumes there only if the bytes before it are the same', async () => {
     await at(async ({ path }) => {
       writeFileSync(path, lines(0, 3));
-      const follower = followJsonl(path, { once: true });
+      const follower = followJsonl(path, { live: false });
       await Array.fromAsync(follower);
       const position = follower.position()!;
       for (const offset of [position.offset - 1, position.offset + 1]) {
         const [first] = await Array.fromAsync(
-          followJsonl(path, { once: true, from: { ...position, offset } }),
+          followJsonl(path, { live: false, from: { ...position, offset } }),
         );
         expect(first).toMatchObject({ type: 'lost', offset });
       }
@@ -212,7 +212,7 @@ describe('followJsonl', () => {
         for (const complete of ['', 'ab\n']) {
           writeFileSync(path, complete + 'x'.repeat(rest));
           expect(
-            await Array.fromAsync(followJsonl(path, { from: 'end', once: true })),
+            await Array.fromAsync(followJsonl(path, { from: 'end', live: false })),
           ).toMatchObject([{ type: 'opened', offset: complete.length }]);
         }
       });

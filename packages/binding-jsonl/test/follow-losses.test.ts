@@ -54,7 +54,7 @@ async function createLog(script: string) {
   };
   /** Runs each of `changes` once, at the Event or note with its name. */
   const follow = async (options: FollowOptions, changes: Record<string, string> = {}) => {
-    const follower = followJsonl(path, { once: true, watch: false, pollMs: 1, ...options });
+    const follower = followJsonl(path, { live: false, watch: false, pollMs: 1, ...options });
     const pending = new Map(Object.entries(changes));
     const seen: string[] = [];
     for await (const item of follower) {
@@ -179,7 +179,7 @@ describe('a running follower', () => {
   ])('after "%s" and then %j yields "%s"', async (before, changes, expected) => {
     await using log = await createLog(before);
     const { seen } = await log.follow(
-      { once: false, lateMs: Infinity },
+      { live: true, lateMs: Infinity },
       { ...changes, [expected.slice(-1)]: 'stop' },
     );
     expect(seen).toBe(expected);

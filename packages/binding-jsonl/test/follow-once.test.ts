@@ -19,7 +19,7 @@ async function look(
   from?: JsonlPosition,
 ): Promise<{ items: FollowItem[]; position: JsonlPosition | undefined }> {
   const follower = followJsonl(path, {
-    once: true,
+    live: false,
     watch: false,
     ...(from === undefined ? {} : { from }),
   });
@@ -67,7 +67,7 @@ describe('followJsonl with once', () => {
     appendFileSync(path, lines(3, 4));
     if (isRotated) renameSync(path, `${path}.2`);
 
-    const follower = followJsonl(path, { from: second.position!, once: true, watch: false });
+    const follower = followJsonl(path, { from: second.position!, live: false, watch: false });
     for await (const item of follower) if (item.type === 'event') break;
     expect(ids((await look(path, follower.position())).items)).toEqual(names.slice(3, 4));
   });

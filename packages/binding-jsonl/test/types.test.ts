@@ -23,6 +23,6 @@ it('append takes one Event or a list, in any form, and options can be undefined'
   // @ts-expect-error -- a Date has no JSON form
   await expect(writer.append([wire, { ...event, data: { at: new Date() } }])).rejects.toThrow();
 
-  const follower = followJsonl(writer.path, { from: undefined, signal: undefined, once: true });
+  const follower = followJsonl(writer.path, { from: undefined, signal: undefined, live: false });
   expect(ids(await Array.fromAsync(follower))).toHaveLength(6);
 });

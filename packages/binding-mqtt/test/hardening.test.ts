@@ -11,7 +11,7 @@ import {
   reservePort,
   selfSigned,
   tempDir,
-  watchLog,
+  watchLogger,
 } from '@aepkit/testkit';
 import { connectAsync, type IClientOptions, type MqttClient } from 'mqtt';
 import { afterAll, expect, it, onTestFinished } from 'vitest';
@@ -20,11 +20,11 @@ import { connect } from '../src/client/index.js';
 import plugin from '../src/plugin.js';
 
 const dir = await tempDir();
-const { log, messages: logged } = watchLog();
+const { logger, messages: logged } = watchLogger();
 const start = (name: string, settings: CollectorSettings = {}) =>
   startCollector(
     { port: 0, data: dir.file(name), plugins: [plugin], 'mqtt-port': 0, ...settings },
-    { log },
+    { logger },
   );
 const collector = await start('data', { 'max-connections': 40 });
 const ofPlugins = collector.stats().connections;

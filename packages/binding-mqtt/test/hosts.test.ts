@@ -26,7 +26,7 @@ const HOSTS = {
     return findAddress(await startCollector({ ...settings, data: dir.path }));
   },
   async createServer() {
-    const aep = createServer({ token, maxBatch: 2 });
+    const aep = createServer({ token, maxBatchEvents: 2 });
     const server = await serveMqtt(aep.backend, { port: 0 });
     onTestFinished(() => aep.close().then(() => server.close()));
     return server.url;

@@ -14,7 +14,7 @@ type Options = WeidaBindingOptions & Partial<BackendOptions> & { maxConnections?
 async function start({ maxConnections = 100, ...options }: Options = {}, idleTimeoutMs = 30_000) {
   servers += 1;
   const address = `weida+inproc://binding-${servers}`;
-  const hub = createHub({ queueBytes: 200_000, maxConnections });
+  const hub = createHub({ maxQueuedBytes: 200_000, maxConnections });
   const server = await serve(address, { idleTimeoutMs, shutdownTimeoutMs: 1 });
   const access = new Access({ host: '127.0.0.1' });
   weidaBinding(server, createBackend({ hub, access, ...options }), options);
@@ -36,11 +36,11 @@ async function* stall(...chunks: string[]): AsyncGenerator<string> {
   await new Promise(() => undefined);
 }
 
-it.each(['/events', '/stream'])('%s tells onRejection who sent a bad request', async (path) => {
-  const onRejection = vi.fn();
-  const { ask } = await start({ onRejection });
+it.each(['/events', '/stream'])('%s tells onRejected who sent a bad request', async (path) => {
+  const onRejected = vi.fn();
+  const { ask } = await start({ onRejected });
   await ask(path, 'not JSON');
-  expect(onRejection.mock.calls).toMatchObject([
+  expect(onRejected.mock.calls).toMatchObject([
     ['weida', { status: 400 }, { name: expect.any(String) }],
   ]);
 });
@@ -58,7 +58,11 @@ describe('a request to /events', () => {
   ])(
     '/events stores nothing of a request with %s, and serves the next',
     async (_, payload, reply) => {
-      const { hub, ask } = await start({ maxBatch: 3, maxEventBytes: 1000, maxBodyBytes: 4000 });
+      const { hub, ask } = await start({
+        maxBatchEvents: 3,
+        maxEventBytes: 1000,
+        maxBodyBytes: 4000,
+      });
       expect(await ask('/events', payload)).toMatchObject(reply);
       expect(await ask('/events', line())).toEqual({ accepted: 1 });
       expect(hub.stats().ingested).toBe(1);

@@ -186,7 +186,7 @@ describe('the end of a connection', () => {
     const peer = await opened({
       hub: Object.assign(newHub(), { ingest: () => Promise.reject(new Error('odd')) }),
       binding: {
-        onRejection: (_binding, rejection) => {
+        onRejected: (_binding, rejection) => {
           incidents.push(rejection);
           throw new Error('a log that fails');
         },
@@ -201,7 +201,7 @@ describe('the end of a connection', () => {
 
 describe('a slow consumer', () => {
   it('slow consumer loses debug and info, is closed with its positions, and resumes exactly there [B-181, B-226]', async () => {
-    const hub = newHub({ hubOptions: { queueBytes: 20_000 } });
+    const hub = newHub({ hubOptions: { maxQueuedBytes: 20_000 } });
     const peer = await opened({ hub, hello: CONSUMER });
     await peer.say({ type: 'subscribe', id: 's' });
     const session = buildSession(40, { severity: 'notice', data: { text: 'x'.repeat(2_000) } });
@@ -233,7 +233,7 @@ describe('a slow consumer', () => {
   });
 
   it('slow consumer of Events that may be dropped stays connected in limited memory', async () => {
-    const hub = newHub({ hubOptions: { queueBytes: 20_000 } });
+    const hub = newHub({ hubOptions: { maxQueuedBytes: 20_000 } });
     const peer = await opened({ hub, hello: BOTH });
     await peer.say({ type: 'subscribe', id: 's' });
     peer.wire.buffered = 70_000;

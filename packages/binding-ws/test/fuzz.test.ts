@@ -126,7 +126,7 @@ describe('random and mutated messages', () => {
             const peer = await machine({
               hub,
               binding: {
-                onRejection: (_binding, { status, cause }) =>
+                onRejected: (_binding, { status, cause }) =>
                   status === 500 && incidents.push(cause),
               },
             });
@@ -192,7 +192,7 @@ describe('random and mutated bytes', () => {
       const server = await endpoint({
         hub: { commands: createRouter() },
         ws: {
-          onRejection: (_binding, { status, cause }) => status === 500 && incidents.push(cause),
+          onRejected: (_binding, { status, cause }) => status === 500 && incidents.push(cause),
           closeGraceMs: 10,
         },
       });

@@ -32,7 +32,7 @@ describe('peer that does not read', () => {
     severity: string,
   ): Promise<{ readonly server: Endpoint; readonly heap: number; readonly ended: boolean }> => {
     const server = await endpoint({
-      hub: { queueBytes: 256 * 1024, shutdownMs: 50 },
+      hub: { maxQueuedBytes: 256 * 1024, shutdownTimeoutMs: 50 },
       ws: { closeGraceMs: 50 },
     });
     const raw = await server.raw();
@@ -68,7 +68,7 @@ describe('peer that does not read', () => {
 
   it('server stops reading from a peer that does not read its answers', async () => {
     const server = await endpoint({
-      hub: { commands: createRouter(), shutdownMs: 50 },
+      hub: { commands: createRouter(), shutdownTimeoutMs: 50 },
       ws: { maxBufferedBytes: 100_000, maxUncommittedBytes: 200_000 },
     });
     const raw = await server.raw();
@@ -89,7 +89,7 @@ describe('peer that does not read', () => {
 
   it('server ends a replay that the peer does not read [B-226]', async () => {
     const server = await endpoint({
-      hub: { replayStallMs: 100, shutdownMs: 50 },
+      hub: { replayStallMs: 100, shutdownTimeoutMs: 50 },
       ws: { closeGraceMs: 50 },
     });
     for (let i = 0; i < 20; i++) {
@@ -361,7 +361,7 @@ describe('a flood', () => {
         return kept;
       },
     };
-    const server = await endpoint({ hub: { log: slow } });
+    const server = await endpoint({ hub: { events: slow } });
     const peer = await server.client({ hello: BOTH });
     peer.say({ type: 'subscribe', id: 's' });
     for (const [i, { json }] of buildSession(100).entries()) {

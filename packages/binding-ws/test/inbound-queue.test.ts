@@ -367,7 +367,9 @@ describe('reading', () => {
 it('no Event overtakes one whose commit to a durable log fails', async () => {
   const commit = Promise.withResolvers<never>();
   const append = vi.fn(() => commit.promise);
-  const peer = await opened({ hub: createHub({ log: { ...memoryLog(), durable: true, append } }) });
+  const peer = await opened({
+    hub: createHub({ events: { ...memoryLog(), durable: true, append } }),
+  });
   await peer.say(event('1'));
   await peer.say(event('2'));
   commit.reject(new Error('the disk is full'));

@@ -31,10 +31,10 @@ describe('liveness', () => {
   });
 
   it('server reports a peer that went silent', async () => {
-    const onRejection = vi.fn();
-    const peer = await opened({ hello: EMITTER, binding: { onRejection } });
+    const onRejected = vi.fn();
+    const peer = await opened({ hello: EMITTER, binding: { onRejected } });
     await peer.clock.advance(90_001);
-    expect(onRejection.mock.calls).toMatchObject([
+    expect(onRejected.mock.calls).toMatchObject([
       ['websocket', { error: 'idle-timeout', detail: expect.stringContaining('pong') }, {}],
     ]);
   });

@@ -459,7 +459,7 @@ describe('ingest', () => {
     const peer = await opened({
       hub: newHub({
         hubOptions: {
-          log: {
+          events: {
             ...log,
             offset: () => log.offset(),
             onCommit: (listener) => log.onCommit(listener),

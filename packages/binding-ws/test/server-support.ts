@@ -181,7 +181,7 @@ export interface Machine {
 
 export function newHub(options: Pick<MachineOptions, 'hubOptions' | 'buffer'> = {}): Hub {
   return createHub({
-    log: memoryLog(new ReplayBuffer({ ...options.buffer })),
+    events: memoryLog(new ReplayBuffer({ ...options.buffer })),
     id: 'test',
     ...options.hubOptions,
   });

@@ -255,7 +255,7 @@ describe('subscribe', () => {
     const log = memoryLog(new ReplayBuffer({}));
     const commit = Promise.withResolvers<[]>();
     vi.spyOn(log, 'append').mockReturnValue(commit.promise);
-    const peer = await opened({ hello: CONSUMER, hubOptions: { log } });
+    const peer = await opened({ hello: CONSUMER, hubOptions: { events: log } });
     // The shutdown waits for this commit.
     void peer.hub.ingest([buildWire()], { principal: principal('emit'), via: 'post' });
     const closed = peer.hub.close();
@@ -319,7 +319,7 @@ describe('unsubscribe', () => {
 describe('on a shared log', () => {
   async function subscribing(sync: () => Promise<void>) {
     const peer = await opened({
-      hubOptions: { log: { ...memoryLog(), shared: { ...loneSharing(), sync } } },
+      hubOptions: { events: { ...memoryLog(), shared: { ...loneSharing(), sync } } },
     });
     await peer.say({ type: 'subscribe', id: 's' }, { type: 'ping' });
     return peer;

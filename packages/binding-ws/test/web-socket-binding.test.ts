@@ -84,7 +84,7 @@ describe('the upgrade', () => {
     const { url, client } = await endpoint({
       access: { tokens: TOKENS },
       ws: {
-        onRejection: (_binding, rejection) => {
+        onRejected: (_binding, rejection) => {
           rejections.push(rejection);
           throw new Error('a counter that fails');
         },
@@ -267,7 +267,7 @@ describe('the upgrade', () => {
     const { port } = await endpoint({
       ws: {
         access,
-        onRejection: (_binding, rejection) => rejections.push(rejection),
+        onRejected: (_binding, rejection) => rejections.push(rejection),
       },
     });
     const client = await rawClient(port);

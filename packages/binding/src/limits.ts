@@ -2,7 +2,7 @@ import { defaultBufferBytes, type Optional, resolveLimits } from '@aepkit/utils'
 
 /**
  * The default limits on incoming Events, for every binding. If an endpoint has a setting of the
- * same name, such as `max-batch` for `maxBatch`, it applies without any further wiring.
+ * same name, such as `max-body-bytes` for `maxBodyBytes`, it applies without any further wiring.
  */
 export const LIMITS = {
   /**
@@ -19,7 +19,7 @@ export const LIMITS = {
    * Maximum Events per request. Blank lines are counted separately, against the same limit.
    * @defaultValue 10_000
    */
-  maxBatch: 10_000,
+  maxBatchEvents: 10_000,
   /**
    * Maximum sessions per request. Each one lengthens the commit, which blocks all other senders.
    * @defaultValue 500

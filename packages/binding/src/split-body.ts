@@ -46,8 +46,8 @@ function splitLines(bytes: Buffer, limits: Limits): LineSpan[] {
     }
     if (!isBlank(bytes, start, end)) spans.push({ start, end, line });
     const blankLines = line - spans.length;
-    if (spans.length > limits.maxBatch || blankLines > limits.maxBatch) {
-      throw tooLarge('too-many-lines', `the batch has more than ${limits.maxBatch} lines`);
+    if (spans.length > limits.maxBatchEvents || blankLines > limits.maxBatchEvents) {
+      throw tooLarge('too-many-lines', `the batch has more than ${limits.maxBatchEvents} lines`);
     }
     start = end + 1;
   }

@@ -4,8 +4,8 @@ import type { Limits } from '../src/index.js';
 import { LIMITS, toLimits } from '../src/limits.js';
 
 it('toLimits fills in the defaults, and ignores other options', () => {
-  const options = Object.freeze({ maxBatch: 5, token: 'secret' });
-  expect(toLimits(options)).toEqual({ ...LIMITS, maxBatch: 5 });
+  const options = Object.freeze({ maxBatchEvents: 5, token: 'secret' });
+  expect(toLimits(options)).toEqual({ ...LIMITS, maxBatchEvents: 5 });
 });
 
 it('Infinity disables any limit', () => {
@@ -16,7 +16,7 @@ it('Infinity disables any limit', () => {
 it.each<[Partial<Limits>]>([
   [{ maxEventBytes: 0 }],
   [{ maxBodyBytes: 1.5 }],
-  [{ maxBatch: -1 }],
+  [{ maxBatchEvents: -1 }],
   [{ maxPendingBytes: Number.NaN }],
   [{ maxPendingBytes: 1_000 }],
   [{ bodyTimeoutMs: 0 }],

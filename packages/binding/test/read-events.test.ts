@@ -163,7 +163,7 @@ describe('readEvents of a batch', () => {
     expect(
       await read(Buffer.concat([Buffer.from([0xff, 0x0a]), Buffer.from(long)]), 'batch', bounds),
     ).toMatchObject({ status: 413, index: 1, line: 2 });
-    expect(await read('[]\n1\n2\n3', 'batch', { maxBatch: 3 })).toMatchObject({
+    expect(await read('[]\n1\n2\n3', 'batch', { maxBatchEvents: 3 })).toMatchObject({
       status: 413,
       code: 'too-many-lines',
     });
@@ -209,8 +209,8 @@ describe('readEvents of a batch', () => {
   });
 
   it('readEvents limits the number of Events, and of blank lines', async () => {
-    const bounds = { maxBatch: 2 };
-    expect(await read(`${a}\n${b}`, 'batch', { maxBatch: 3 })).toEqual([a, b]);
+    const bounds = { maxBatchEvents: 2 };
+    expect(await read(`${a}\n${b}`, 'batch', { maxBatchEvents: 3 })).toEqual([a, b]);
     expect(await read(`\n${a}\n\n${b}\n`, 'batch', bounds)).toEqual([a, b]);
     expect(await read(`${a}\n${b}\n${c}`, 'batch', bounds)).toMatchObject({
       status: 413,

@@ -44,7 +44,7 @@ export type {
   QuestionPreview,
   SessionClaims,
   Transport,
-  TransportFailure,
+  FailedAttempt,
   TransportOptions,
   TransportPeer,
   TransportIssue,

@@ -2,7 +2,7 @@ import { parseEvent } from '@aepkit/envelope';
 import { describe, expect, it } from 'vitest';
 
 import { httpTransport } from '../src/http.js';
-import type { Loss, TransportFailure } from '../src/index.js';
+import type { Loss, FailedAttempt } from '../src/index.js';
 import { collect } from './support.js';
 
 type Answer = { status: number; body?: object; headers?: Record<string, string> } | Error;
@@ -13,7 +13,7 @@ async function against(
 ) {
   const requests: { phases: unknown[]; headers: Headers; body: string }[] = [];
   const losses: Loss[] = [];
-  const failures: TransportFailure[] = [];
+  const failures: (FailedAttempt & { error: unknown })[] = [];
   const transport = httpTransport({
     url: 'http://127.0.0.1:1/events',
     token: 'secret-token-of-some-length',
@@ -38,7 +38,7 @@ async function against(
     minBackoffMs: 1,
     maxBackoffMs: 1,
     onLoss: (loss) => losses.push(loss),
-    onError: (failure) => failures.push(failure),
+    onError: (error, attempt) => failures.push({ error, ...attempt }),
   });
   const session = await emitter.session();
   const emit = (...names: string[]): void => {

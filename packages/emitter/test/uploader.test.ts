@@ -10,7 +10,7 @@ import {
   memoryTransport,
   type Transport,
   TransportError,
-  type TransportFailure,
+  type FailedAttempt,
 } from '../src/index.js';
 import { collect } from './support.js';
 
@@ -43,12 +43,12 @@ function scripted(
 async function emitterOn(transport: Transport, options: Partial<EmitterOptions> = {}, random = 1) {
   const clock = fakeClock();
   fakeRandom(random);
-  const failures: TransportFailure[] = [];
+  const failures: (FailedAttempt & { error: unknown })[] = [];
   const losses: Loss[] = [];
   const emitter = createEmitter({
     agent: 'a',
     transport,
-    onError: (failure) => failures.push(failure),
+    onError: (error, attempt) => failures.push({ error, ...attempt }),
     onLoss: (loss) => losses.push(loss),
     ...options,
   });

@@ -15,8 +15,8 @@ import {
   type Values,
 } from '@aepkit/config';
 import { variableName } from '@aepkit/config/internal';
-import type { Log } from '@aepkit/plugin';
-import { SILENT_LOG } from '@aepkit/server/internal/wiring';
+import type { Logger } from '@aepkit/plugin';
+import { SILENT_LOGGER } from '@aepkit/server/internal/wiring';
 
 import { callPlugin } from './call-plugin.js';
 import { checkFolder } from './check-folder.js';
@@ -126,7 +126,7 @@ export interface PreparedEndpoint {
 /** Runs all checks, without side effects. */
 export async function prepareEndpoint(
   configuration: Configuration,
-  log: Log,
+  logger: Logger,
 ): Promise<PreparedEndpoint> {
   const { store, plugins } = configuration;
   const values = { ...configuration.values };
@@ -138,10 +138,10 @@ export async function prepareEndpoint(
   const text = await readTokenFile(path, { mayBeMissing: values['token-file'] === undefined });
   const tokenFile = path === undefined ? undefined : await checkTokenFile(path, text, values);
   const owner = files.ownerToken === undefined ? undefined : createOwner(files.ownerToken);
-  const watermarks = new Watermarks(values, log);
+  const watermarks = new Watermarks(values, logger);
   const tokens = { tokens: parseTokens(text, values.token), areLost: tokenFile?.isLost === true };
   const access = inTermsOfSettings(
-    () => new EndpointAccess(values, tokens, owner, { watermarks, log }),
+    () => new EndpointAccess(values, tokens, owner, { watermarks, logger }),
   );
 
   for (const plugin of plugins) await checkValues(plugin, configuration.values);
@@ -173,7 +173,7 @@ export async function checkValues(
  */
 export async function checkConfiguration(options: EndpointOptions): Promise<Configuration> {
   const configuration = await loadConfiguration(options);
-  const { owner } = await prepareEndpoint(configuration, SILENT_LOG);
+  const { owner } = await prepareEndpoint(configuration, SILENT_LOGGER);
   if (owner !== undefined && configuration.values.data === undefined) {
     await checkOwnerFolder(owner.file);
   }

@@ -2,7 +2,7 @@ import { type Principal, senderOf } from '@aepkit/access';
 import type { EndpointValues } from '@aepkit/config';
 import type { JsonObject, WireEvent } from '@aepkit/envelope';
 import { type EventLog, Hub, HubError, type IngestReceipt, type Ingress } from '@aepkit/hub';
-import type { Ignored, Log } from '@aepkit/plugin';
+import type { Ignored, Logger } from '@aepkit/plugin';
 import { hubOptions } from '@aepkit/server/internal/wiring';
 
 import type { EndpointAccess } from './endpoint-access.js';
@@ -23,7 +23,7 @@ export interface EndpointDeps {
   readonly values: EndpointValues;
   readonly access: EndpointAccess;
   readonly watermarks: Watermarks;
-  readonly log: Log;
+  readonly logger: Logger;
 }
 
 export interface EndpointHubOptions extends EndpointDeps {
@@ -71,8 +71,8 @@ export class EndpointHub extends Hub {
       experimental,
       maxConnections: values['max-connections'],
       maxSubscriptions: values['max-subscriptions'],
-      queueBytes: values['queue-bytes'],
-      shutdownMs: values['shutdown-ms'],
+      maxQueuedBytes: values['queue-bytes'],
+      shutdownTimeoutMs: values['shutdown-ms'],
     });
     this.#deps = options;
   }
@@ -149,7 +149,7 @@ export class EndpointHub extends Hub {
 
   #recordFailure(error: HubError): void {
     // Log only the first in a run of failures.
-    if (this.problem === undefined) this.#deps.log.error({ err: error }, 'cannot store Events');
+    if (this.problem === undefined) this.#deps.logger.error({ err: error }, 'cannot store Events');
     this.#failedAt = performance.now();
     this.#failure = error.cause;
   }

@@ -29,7 +29,7 @@ export interface HousekeepingOptions extends EndpointDeps, TokenReloadOptions {
  * certbot and Kubernetes update them.
  */
 export function createHousekeeping(options: HousekeepingOptions): () => Promise<readonly string[]> {
-  const { values, access, watermarks, listening, hub, failedReloads, log } = options;
+  const { values, access, watermarks, listening, hub, failedReloads, logger } = options;
   const reloadTokens = createTokenReloader(options);
   let { tls } = options;
   let previousProblems: readonly string[] = [];
@@ -39,7 +39,7 @@ export function createHousekeeping(options: HousekeepingOptions): () => Promise<
     if (pair === undefined || pair === tls) return;
     listening()?.setTls(pair);
     tls = pair;
-    log.info({}, 'loaded the new TLS files');
+    logger.info({}, 'loaded the new TLS files');
   }
 
   return coalesced(async () => {
@@ -62,7 +62,8 @@ export function createHousekeeping(options: HousekeepingOptions): () => Promise<
     await reload('tls', reloadTls);
     await watermarks.measure();
     // Log each problem once, however long it lasts.
-    for (const problem of problems) if (!previousProblems.includes(problem)) log.error({}, problem);
+    for (const problem of problems)
+      if (!previousProblems.includes(problem)) logger.error({}, problem);
     previousProblems = problems;
     return previousProblems;
   });

@@ -4,4 +4,4 @@ export { wrapErrors } from './errors.js';
 export { createApp } from './http-statuses.js';
 export { VERSION } from './router.js';
 export { readNotices } from './state-store.js';
-export { SILENT_LOG } from '@aepkit/server/internal/wiring';
+export { SILENT_LOGGER } from '@aepkit/server/internal/wiring';

@@ -8,7 +8,7 @@ import type { Limits } from '@aepkit/binding';
 import { LIMITS } from '@aepkit/binding/internal';
 import { endpointSettings, type EndpointValues } from '@aepkit/config';
 import { HubError, type Ingress } from '@aepkit/hub';
-import type { Log } from '@aepkit/plugin';
+import type { Logger } from '@aepkit/plugin';
 import { BoundedMap, heapLimit, own, systemTimers, within } from '@aepkit/utils';
 import { freeBytes } from '@aepkit/utils/files';
 import { type RouteError } from '@aepkit/utils/http';
@@ -26,13 +26,16 @@ const HEAP_SHARE = 0.8;
 const GC_INTERVAL_MS = 10_000;
 const GC_TIMEOUT_MS = 1000;
 
-/** Returns the limits that have a setting of the same name, such as `max-batch` for `maxBatch`. */
+/** Returns the limits that have a setting, such as `max-body-bytes` for `maxBodyBytes`. */
 export function limitsFromSettings(values: EndpointValues): Partial<Limits> {
   const limits = Object.keys(LIMITS).flatMap((name) => {
     const key = name.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`);
     return key in endpointSettings ? [[name, own(values, key)]] : [];
   });
-  return Object.fromEntries(limits) as Partial<Limits>;
+  return {
+    ...(Object.fromEntries(limits) as Partial<Limits>),
+    maxBatchEvents: values['max-batch'],
+  };
 }
 
 /**
@@ -116,14 +119,14 @@ export class Watermarks {
   /** The process's memory use, excluding mapped files on Linux. */
   memoryBytes = 0;
   readonly #values: WatermarkValues;
-  readonly #log: Log;
+  readonly #logger: Logger;
   readonly #defaultMemoryBytes =
     MEMORY_SHARE * Math.min(totalmem(), process.constrainedMemory() || Infinity);
   #lastGcAt = -Infinity;
 
-  constructor(values: WatermarkValues, log: Log) {
+  constructor(values: WatermarkValues, logger: Logger) {
     this.#values = values;
-    this.#log = log;
+    this.#logger = logger;
   }
 
   /** Updates {@link Watermarks.problem}, and logs a change. Never rejects. */
@@ -137,9 +140,9 @@ export class Watermarks {
     if (problem === this.problem) return;
     this.problem = problem;
     if (problem === undefined) {
-      this.#log.warn({}, 'accepting Events again');
+      this.#logger.warn({}, 'accepting Events again');
     } else {
-      this.#log.error(
+      this.#logger.error(
         { freeBytes: this.freeBytes, memoryBytes: this.memoryBytes },
         `rejecting new Events: ${problem}`,
       );

@@ -11,7 +11,7 @@ import {
   type Settings,
 } from '@aepkit/config';
 import { configPath, saveSettings, variableName } from '@aepkit/config/internal';
-import type { EditableSetting, Log, SettingsControl } from '@aepkit/plugin';
+import type { EditableSetting, Logger, SettingsControl } from '@aepkit/plugin';
 import { serial } from '@aepkit/utils';
 
 import type { AllValues, Configuration } from './configuration.js';
@@ -25,18 +25,18 @@ export class LiveSettings implements SettingsControl {
   readonly #configuration: Configuration;
   readonly #plugins: PluginRunner;
   readonly #access: Access;
-  readonly #log: Log;
+  readonly #logger: Logger;
   readonly #liveKeys: readonly string[];
   readonly #enqueue = serial();
   #values: AllValues;
   #origins: Resolved<Settings>['origins'];
 
-  constructor(configuration: Configuration, plugins: PluginRunner, access: Access, log: Log) {
+  constructor(configuration: Configuration, plugins: PluginRunner, access: Access, logger: Logger) {
     const { settings, values, origins } = configuration;
     this.#configuration = configuration;
     this.#plugins = plugins;
     this.#access = access;
-    this.#log = log;
+    this.#logger = logger;
     this.#liveKeys = Object.keys(settings).filter((key) => settings[key]?.live === true);
     this.#values = values;
     this.#origins = origins;
@@ -101,7 +101,7 @@ export class LiveSettings implements SettingsControl {
     if (file === undefined || this.#liveKeys.length === 0) return () => undefined;
     const onChange = (): void => {
       this.reload().catch((error: unknown) => {
-        this.#log.warn(
+        this.#logger.warn(
           { err: error },
           'cannot apply the changed settings file: the old settings are still in effect',
         );

@@ -9,7 +9,7 @@ import {
   WRITE_PROOF_PATH,
   writeOwnerToken,
 } from '@aepkit/access/internal/owner-token';
-import { json, type Log } from '@aepkit/plugin';
+import { json, type Logger } from '@aepkit/plugin';
 import { backgroundTimers, delay, succeeds } from '@aepkit/utils';
 import { isDiskFull } from '@aepkit/utils/files';
 
@@ -39,7 +39,7 @@ export function createOwner(file: string): Owner {
 export async function publishOwnerToken(
   { file, limitedToken: token }: Owner,
   url: string,
-  log: Log,
+  logger: Logger,
 ): Promise<() => Promise<void>> {
   const write = () => writeOwnerToken(file, { url: localUrl(url), token, pid: process.pid });
   const stopping = new AbortController();
@@ -53,7 +53,7 @@ export async function publishOwnerToken(
   await wrapErrors('owner-token-unusable', `cannot write the owner token to ${file}`, () =>
     write().catch((error: unknown) => {
       if (!isDiskFull(error)) throw error;
-      log.warn(
+      logger.warn(
         { file },
         "the disk is full, so until there's room for the owner token, local commands need --url and a token",
       );

@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 
 import { endpointSettings } from '@aepkit/config';
-import type { Host, Lifecycle, Log, Plugin, Service } from '@aepkit/plugin';
+import type { Host, Lifecycle, Logger, Plugin, Service } from '@aepkit/plugin';
 
 import { callPlugin } from './call-plugin.js';
 import { checkLifecycle } from './check-plugins.js';
@@ -17,14 +17,14 @@ interface PluginInstance {
 
 /** Runs plugin lifecycles in order. One plugin's failure never skips another's cleanup. */
 export class PluginRunner {
-  readonly #log: Log;
+  readonly #logger: Logger;
   readonly #services: Map<string, unknown>;
   readonly #plugins: PluginInstance[] = [];
 
   /** @param services the store's services, by name */
-  constructor(services: Readonly<Record<string, unknown>>, log: Log) {
+  constructor(services: Readonly<Record<string, unknown>>, logger: Logger) {
     this.#services = new Map(Object.entries(services));
-    this.#log = log;
+    this.#logger = logger;
   }
 
   find<T>({ name }: Service<T>): T | undefined {
@@ -60,7 +60,8 @@ export class PluginRunner {
   /** Starts all plugins. Rejects with the first failure. */
   async start(url: string): Promise<void> {
     for (const { plugin, lifecycle } of this.#plugins) {
-      const warn = (): void => this.#log.warn({ plugin: plugin.name }, 'a plugin is slow to start');
+      const warn = (): void =>
+        this.#logger.warn({ plugin: plugin.name }, 'a plugin is slow to start');
       const timer = setTimeout(warn, SLOW_STEP_MS);
       await runStep(plugin, 'start', () => lifecycle.start?.(url)).finally(() =>
         clearTimeout(timer),
@@ -126,7 +127,7 @@ export class PluginRunner {
   }
 
   #logFailure({ name }: Plugin, error: unknown): void {
-    this.#log.error({ err: error, plugin: name }, 'a plugin failed');
+    this.#logger.error({ err: error, plugin: name }, 'a plugin failed');
   }
 }
 

@@ -10,7 +10,7 @@ import { checkTokenFile, type TokenFile } from './token-file.js';
 /** How long tokens outlive a missing or unreadable file, which may be in the middle of a save. */
 const GRACE_MS = 5000;
 
-export interface TokenReloadOptions extends Pick<EndpointDeps, 'values' | 'access' | 'log'> {
+export interface TokenReloadOptions extends Pick<EndpointDeps, 'values' | 'access' | 'logger'> {
   /** The token file as read at startup. */
   readonly tokenFile: TokenFile | undefined;
   readonly recordTokens: (file: TokenFile) => Promise<void>;
@@ -23,7 +23,7 @@ export interface TokenReloadOptions extends Pick<EndpointDeps, 'values' | 'acces
 export function createTokenReloader({
   values,
   access,
-  log,
+  logger,
   tokenFile,
   recordTokens,
 }: TokenReloadOptions): () => Promise<void> {
@@ -42,7 +42,7 @@ export function createTokenReloader({
     const checked = file && (await checkTokenFile(file.path, text, values));
     access.setTokens(parseTokens(text, values.token));
     [file, token, hasFailed] = [checked, values.token, false];
-    log.info({}, 'loaded the new tokens');
+    logger.info({}, 'loaded the new tokens');
     if (file !== undefined) await recordTokens(file);
   }
 
@@ -62,7 +62,7 @@ export function createTokenReloader({
     const text = await readWhatIsLeft();
     const names = access.retainTokens(parseValidTokens(text ?? '', values.token));
     if (names.length === 0) return;
-    log.warn({ names }, 'revoked the tokens whose lines have changed or are gone');
+    logger.warn({ names }, 'revoked the tokens whose lines have changed or are gone');
     if (file !== undefined && text === undefined) {
       await recordTokens({ ...file, text: '', hasTokens: false, isLost: true });
     }

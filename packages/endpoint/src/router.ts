@@ -5,7 +5,7 @@ import { honoRequestInfo } from '@aepkit/binding';
 import {
   type Host,
   json,
-  type Log,
+  type Logger,
   type RouteOptions,
   type RouteRejection,
   type UpgradeHandler,
@@ -45,9 +45,9 @@ export class Router {
   readonly #handlers = new Map<string, Map<string, Handler>>();
 
   /** @param onError called with unexpected errors */
-  constructor(access: Access, log: Log, onError: (error: unknown) => void) {
+  constructor(access: Access, logger: Logger, onError: (error: unknown) => void) {
     this.#access = access;
-    this.#logRejection = rejectionLogger(log);
+    this.#logRejection = rejectionLogger(logger);
     this.app = createApp(this.#mapError, onError);
     this.app.notFound(() =>
       json({ error: 'not-found', detail: 'nothing is served under this path' }, 404),

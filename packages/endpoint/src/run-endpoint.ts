@@ -15,7 +15,7 @@ import { formatForTerminal } from './terminal-log.js';
 /** The conventional exit code after Ctrl-C. */
 const EXIT_INTERRUPTED = 130;
 
-export interface RunOptions extends Omit<EndpointOptions, 'log'> {
+export interface RunOptions extends Omit<EndpointOptions, 'logger'> {
   /** Extra text for the startup message, after the URL. */
   readonly description?: string;
   /**
@@ -47,9 +47,9 @@ export async function runEndpoint(options: RunOptions): Promise<number> {
     process.stderr.write(`${name} ${text}\n`);
   };
 
-  const log = await createLogger(chooseLevel(configuration));
+  const logger = await createLogger(chooseLevel(configuration));
   for (const warning of configuration.warnings) report(`warning: ${warning}`);
-  log.debug({ settings: describeSettings(settings, configuration).split('\n') }, 'settings');
+  logger.debug({ settings: describeSettings(settings, configuration).split('\n') }, 'settings');
 
   // Handle signals before starting, so that an early one still cleans up.
   const stop = new AbortController();
@@ -59,13 +59,13 @@ export async function runEndpoint(options: RunOptions): Promise<number> {
     void stopSignal().then(() => process.exit(EXIT_INTERRUPTED));
   });
 
-  const starting = startConfigured(configuration, log, { signal: stop.signal });
+  const starting = startConfigured(configuration, logger, { signal: stop.signal });
   // Register during startup, because an unhandled SIGHUP kills the process.
   onReloadSignal(async () => {
     try {
       await (await starting).reload();
       const next = loadSettings(settings, sources);
-      log.level = chooseLevel(next);
+      logger.level = chooseLevel(next);
       report(formatReloadMessage(configuration, next));
     } catch (error) {
       report(`keeps its old settings: ${errorMessage(error)}`);
@@ -86,7 +86,7 @@ export async function runEndpoint(options: RunOptions): Promise<number> {
     await endpoint.close();
     return 0;
   } catch (error) {
-    log.error({ err: error }, `the ${name} did not stop cleanly`);
+    logger.error({ err: error }, `the ${name} did not stop cleanly`);
     return 1;
   }
 }
@@ -95,7 +95,7 @@ async function createLogger(level: string): Promise<Logger> {
   // Loaded lazily, because programs that only read a history also import this package.
   const { default: pino } = await import('pino');
   const writeToTerminal = (line: string): void => {
-    process.stderr.write(formatForTerminal(line, { withStack: log.isLevelEnabled('debug') }));
+    process.stderr.write(formatForTerminal(line, { withStack: logger.isLevelEnabled('debug') }));
   };
   // Standard error may go to a full disk. That costs the line, since a destination would otherwise
   // throw, and hold on to all that it couldn't write.
@@ -106,11 +106,11 @@ async function createLogger(level: string): Promise<Logger> {
     });
   let destination = openDestination();
   const writeJson = (line: string): void => destination.write(line);
-  const log = pino(
+  const logger = pino(
     { level, base: null },
     { write: process.stderr.isTTY ? writeToTerminal : writeJson },
   );
-  return log;
+  return logger;
 }
 
 /** Windows has no signal for gracefully stopping a background process. */

@@ -16,12 +16,12 @@ import { memoryLog } from '@aepkit/hub';
 import {
   definePlugin,
   type Host,
-  type Log,
+  type Logger,
   type Plugin,
   type Service,
   type StateStore,
 } from '@aepkit/plugin';
-import { SILENT_LOG } from '@aepkit/server/internal/wiring';
+import { SILENT_LOGGER } from '@aepkit/server/internal/wiring';
 import { serial, Wakeup } from '@aepkit/utils';
 import { replaceFile } from '@aepkit/utils/files';
 
@@ -40,7 +40,7 @@ export interface TestOptions {
   /** @defaultValue an in-memory store */
   readonly store?: Store | undefined;
   /** @defaultValue no logging */
-  readonly log?: Log | undefined;
+  readonly logger?: Logger | undefined;
 }
 
 /**
@@ -118,7 +118,7 @@ export function fakeService<T>(service: Service<T>, value: NoInfer<T | Partial<T
  * same folder acts as a restart. Without a folder, it keeps values in memory.
  */
 export function createStateStore(data?: string): StateStore {
-  return new EndpointState(data, SILENT_LOG);
+  return new EndpointState(data, SILENT_LOGGER);
 }
 
 /**
@@ -134,7 +134,7 @@ export function createStateStore(data?: string): StateStore {
  */
 export async function startPlugins(
   plugins: readonly Plugin[],
-  { settings = {}, sources, store = MEMORY_STORE, log }: TestOptions = {},
+  { settings = {}, sources, store = MEMORY_STORE, logger }: TestOptions = {},
 ): Promise<TestEndpoint> {
   const customData = typeof settings.data === 'string' ? settings.data : undefined;
   const data = customData ?? (await mkdtemp(join(tmpdir(), 'aep-test-')));
@@ -167,7 +167,7 @@ export async function startPlugins(
     store: { ...store, tokenFiles: () => files, open },
     plugins: [probe, ...plugins],
     sources: { ...sources, options },
-    log,
+    logger,
   }).catch(async (error: unknown) => {
     await removeData();
     throw error;

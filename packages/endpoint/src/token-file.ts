@@ -5,7 +5,7 @@ import { existsSync } from 'node:fs';
 import { AccessConfigError, parseTokenFile } from '@aepkit/access';
 import { NO_TOKENS_LINE } from '@aepkit/access/internal';
 import type { EndpointValues } from '@aepkit/config';
-import type { Log, State, StateDefinition } from '@aepkit/plugin';
+import type { Logger, State, StateDefinition } from '@aepkit/plugin';
 import { readState } from '@aepkit/plugin/internal/state-files';
 import { isCount } from '@aepkit/utils';
 
@@ -76,7 +76,7 @@ function countTokens(path: string, text: string): number {
 /** Returns a function that records the token file's length, and tells the owner of lost tokens. */
 export function createTokenRecorder(
   state: EndpointState,
-  log: Log,
+  logger: Logger,
 ): (file: TokenFile) => Promise<void> {
   let opening: Promise<State<number>> | undefined;
   return async ({ path, text, hasTokens, isLost, isDefault }) => {
@@ -98,7 +98,7 @@ export function createTokenRecorder(
     const lengthToSave = isLost ? (lengthState.value ?? 0) : currentLength;
     if (lengthToSave === lengthState.value) return;
     await lengthState.save(lengthToSave).catch((err: unknown) => {
-      log.error({ err }, 'cannot record that the token file has changed');
+      logger.error({ err }, 'cannot record that the token file has changed');
     });
   };
 }

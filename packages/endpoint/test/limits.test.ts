@@ -32,7 +32,7 @@ it('each limit that has a setting reaches the bindings', async () => {
     ...LIMITS,
     maxEventBytes: 2000,
     maxBodyBytes: 3000,
-    maxBatch: 4,
+    maxBatchEvents: 4,
     maxConnections: 50,
   });
 });

@@ -13,7 +13,7 @@ import {
   RouteError,
 } from '@aepkit/plugin';
 import { ReplayBuffer } from '@aepkit/replay-buffer';
-import { rawClient, reservePort, tempDir, upgradeRequest, watchLog } from '@aepkit/testkit';
+import { rawClient, reservePort, tempDir, upgradeRequest, watchLogger } from '@aepkit/testkit';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 
 import {
@@ -58,8 +58,8 @@ function createJournal() {
 }
 
 async function start(plugins: readonly Plugin[], more: Partial<EndpointOptions> = {}) {
-  const { log, until } = watchLog();
-  const endpoint = await startEndpoint({ ...createJournal().options(plugins), log, ...more });
+  const { logger, until } = watchLogger();
+  const endpoint = await startEndpoint({ ...createJournal().options(plugins), logger, ...more });
   onTestFinished(() => endpoint.close());
   return { ...endpoint, until, get: (path: string) => fetch(endpoint.url + path) };
 }

@@ -1,4 +1,4 @@
-import { watchLog } from '@aepkit/testkit';
+import { watchLogger } from '@aepkit/testkit';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 
 import { httpPlugin } from '../src/index.js';
@@ -23,9 +23,9 @@ const ROUTES: [route: string, headers?: Record<string, string>][] = [
 async function start() {
   vi.useFakeTimers({ toFake: ['performance'] });
   onTestFinished(() => void vi.useRealTimers());
-  const { log, messages } = watchLog();
+  const { logger, messages } = watchLogger();
   const settings = { subscriptions: true, 'private-discovery': true };
-  const endpoint = await startPlugins([httpPlugin, subscriptionsPlugin], { settings, log });
+  const endpoint = await startPlugins([httpPlugin, subscriptionsPlugin], { settings, logger });
   onTestFinished(() => endpoint.close());
   return { endpoint, messages };
 }

@@ -2,7 +2,7 @@ import { Access } from '@aepkit/access';
 import { parseEvent } from '@aepkit/envelope';
 import { HubError } from '@aepkit/hub';
 import { RouteError } from '@aepkit/plugin';
-import { SILENT_LOG } from '@aepkit/server/internal/wiring';
+import { SILENT_LOGGER } from '@aepkit/server/internal/wiring';
 import { FROM_LOOPBACK } from '@aepkit/testkit';
 import { describe, expect, it } from 'vitest';
 
@@ -12,7 +12,7 @@ import { Router, VERSION } from '../src/router.js';
 class OwnError extends Error {}
 
 function routes(onError: (error: unknown) => void = () => undefined) {
-  const router = new Router(new Access({ host: '127.0.0.1' }), SILENT_LOG, onError);
+  const router = new Router(new Access({ host: '127.0.0.1' }), SILENT_LOGGER, onError);
   router.mapErrors((error) =>
     error instanceof OwnError ? new RouteError(418, 'teapot', error.message) : undefined,
   );

@@ -1,5 +1,5 @@
 import { definePlugin } from '@aepkit/plugin';
-import { SILENT_LOG } from '@aepkit/server/internal/wiring';
+import { SILENT_LOGGER } from '@aepkit/server/internal/wiring';
 import { expect, it, onTestFinished, vi } from 'vitest';
 
 import { startPlugins } from '../src/testing.js';
@@ -16,7 +16,7 @@ async function startSlowly(ms: number) {
     });
   const warn = vi.fn();
   const plugin = definePlugin({ name: 'slow', setup: () => ({ start }) });
-  const outcome = startPlugins([plugin], { log: { ...SILENT_LOG, warn } }).then(
+  const outcome = startPlugins([plugin], { logger: { ...SILENT_LOGGER, warn } }).then(
     (endpoint) => endpoint.close().then(() => 'started'),
     (error: unknown) => (error as Error).message,
   );

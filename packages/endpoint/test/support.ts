@@ -4,7 +4,7 @@ import { proveOwner } from '@aepkit/access/internal/owner-token';
 import { dataSettings } from '@aepkit/config/internal';
 import { type EventLog, memoryLog } from '@aepkit/hub';
 import { ReplayBuffer } from '@aepkit/replay-buffer';
-import { buildWire, tempDir, watchLog } from '@aepkit/testkit';
+import { buildWire, tempDir, watchLogger } from '@aepkit/testkit';
 import { replaceFile } from '@aepkit/utils/files';
 import { onTestFinished } from 'vitest';
 
@@ -29,7 +29,7 @@ export async function serve(
   onTestFinished(async () => dir[Symbol.asyncDispose]());
   const [tokenFile, ownerTokenFile] = [dir.file('tokens'), dir.file('owner')];
   if (tokens.length > 0) await replaceFile(tokenFile, tokens.join(''));
-  const watched = watchLog();
+  const watched = watchLogger();
   const options = { port: 0, data: dir.path, 'shutdown-ms': 0, ...values };
   const endpoint = await startEndpoint({
     role: 'relay',
@@ -40,7 +40,7 @@ export async function serve(
     },
     plugins: [httpPlugin],
     sources: { options },
-    log: watched.log,
+    logger: watched.logger,
   });
   return {
     ...endpoint,

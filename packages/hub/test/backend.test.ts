@@ -23,7 +23,7 @@ function replica(sync: (catchUp: () => Promise<unknown>) => Promise<unknown>) {
   const log = memoryLog();
   const elsewhere = buildSession(2);
   const hub = createHub({
-    log: {
+    events: {
       ...log,
       shared: {
         ...loneSharing(),
@@ -94,7 +94,7 @@ it('a refused subscription leaves the sink untouched, and frees its connection',
 });
 
 it.each([
-  [{ maxBatch: 1 }, 'too-many-lines'],
+  [{ maxBatchEvents: 1 }, 'too-many-lines'],
   [{ maxBatchSessions: 1 }, 'too-many-sessions'],
   [{ maxEventBytes: 10 }, 'too-large'],
   [{ maxBodyBytes: 10 }, 'body-too-large'],
@@ -131,12 +131,12 @@ it('a token in the URL can observe or open a socket, but not emit', async () => 
 });
 
 it('reject tells the operator who was refused, although the binding never learns that', async () => {
-  const onRejection = vi.fn();
-  const { backend } = setUp({ onRejection });
+  const onRejected = vi.fn();
+  const { backend } = setUp({ onRejected });
   const caller = await backend.admit(LOCAL);
   const cause = new Error('secret');
   expect(backend.reject('pigeon', cause, caller).message).not.toContain('secret');
-  expect(onRejection.mock.calls).toMatchObject([
+  expect(onRejected.mock.calls).toMatchObject([
     ['pigeon', { status: 500, cause }, { name: 'anonymous' }],
   ]);
   expect(Object.keys(caller)).toEqual(['sender']);

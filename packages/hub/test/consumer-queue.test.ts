@@ -107,7 +107,7 @@ describe('a slow consumer', () => {
     const kept = events.filter(
       ({ event }) => !['debug', 'info', undefined].includes(event.severity),
     );
-    const endpoint = testEndpoint({ queueBytes: cost(...kept) });
+    const endpoint = testEndpoint({ maxQueuedBytes: cost(...kept) });
     const sink = new TestSink(1);
     const connection = consumer(endpoint, sink);
     for (const event of [first, ...events]) await endpoint.publish(event);
@@ -126,7 +126,7 @@ describe('a slow consumer', () => {
 
   it('hub drops the oldest Events first', async () => {
     const events = buildSession(6);
-    const endpoint = testEndpoint({ queueBytes: cost(...events.slice(3)) });
+    const endpoint = testEndpoint({ maxQueuedBytes: cost(...events.slice(3)) });
     const sink = new TestSink(1);
     consumer(endpoint, sink);
     for (const event of events) await endpoint.publish(event);
@@ -150,7 +150,7 @@ describe('a slow consumer', () => {
         ...(type.includes('ed') ? {} : { seq: undefined }),
       }),
     );
-    const endpoint = testEndpoint({ queueBytes: cost(...control) });
+    const endpoint = testEndpoint({ maxQueuedBytes: cost(...control) });
     const sink = new TestSink(1);
     consumer(endpoint, sink);
     await endpoint.publish(buildWire());
@@ -167,7 +167,7 @@ describe('a slow consumer', () => {
     'hub closes a slow consumer only if Events that must not be dropped exceed the limit: %i bytes over [B-180, B-181]',
     async (beyond) => {
       const events = buildSession(4, { severity: 'notice' });
-      const endpoint = testEndpoint({ queueBytes: cost(...events.slice(1)) - beyond });
+      const endpoint = testEndpoint({ maxQueuedBytes: cost(...events.slice(1)) - beyond });
       const sink = new TestSink(1);
       consumer(endpoint, sink);
       for (const event of events) await endpoint.publish(event);
@@ -179,7 +179,7 @@ describe('a slow consumer', () => {
   it('hub reports the last positions written, not those queued, so a resume from there misses nothing [B-061, B-181]', async () => {
     const a = buildSession(6, { session: 'a', severity: 'notice', epoch: 3 });
     const b = buildSession(3, { session: 'b', severity: 'notice' });
-    const endpoint = testEndpoint({ queueBytes: cost(a[4]!) });
+    const endpoint = testEndpoint({ maxQueuedBytes: cost(a[4]!) });
     const sink = new TestSink(2);
     consumer(endpoint, sink);
     await endpoint.publish(a[0]!, b[0]!, a[1]!);
@@ -202,7 +202,7 @@ describe('a slow consumer', () => {
   });
 
   it('hub sends an idle consumer all Events of one large commit, even if the commit exceeds the queue limit [B-180]', async () => {
-    const endpoint = testEndpoint({ queueBytes: 300_000 });
+    const endpoint = testEndpoint({ maxQueuedBytes: 300_000 });
     const sink = new TestSink(1);
     const connection = consumer(endpoint, sink);
     const events = buildSession(1_000, {
@@ -218,15 +218,15 @@ describe('a slow consumer', () => {
   });
 
   it('hub needs bounded memory for a consumer that never reads [B-226]', async () => {
-    const queueBytes = 100_000;
-    const endpoint = testEndpoint({ queueBytes });
+    const maxQueuedBytes = 100_000;
+    const endpoint = testEndpoint({ maxQueuedBytes });
     const sink = new TestSink(1);
     const connection = consumer(endpoint, sink);
     const event = buildWire({ data: { tool: { name: 'x'.repeat(1_000) } } });
     for (let i = 0; i < 20_000; i += 200) {
       await endpoint.publish(...Array.from({ length: 200 }, () => event));
     }
-    expect(connection.queuedBytes).toBeLessThanOrEqual(queueBytes);
+    expect(connection.queuedBytes).toBeLessThanOrEqual(maxQueuedBytes);
     expect(endpoint.hub.stats().queuedBytes).toBe(connection.queuedBytes);
     expect(connection.dropped).toBeGreaterThan(19_000);
     expect(sink.closing).toBeUndefined();
@@ -244,7 +244,7 @@ describe('a slow consumer', () => {
   });
 
   it('hub serves other consumers at full speed while one is slow', async () => {
-    const endpoint = testEndpoint({ queueBytes: 1_000 });
+    const endpoint = testEndpoint({ maxQueuedBytes: 1_000 });
     const [slow, quick] = [new TestSink(1), new TestSink()];
     consumer(endpoint, slow);
     consumer(endpoint, quick);
@@ -384,7 +384,7 @@ describe('a replay', () => {
   });
 
   it('hub continues a slow replay as long as the consumer accepts something, and drops nothing', async () => {
-    const endpoint = stalling({ queueBytes: 1_000 });
+    const endpoint = stalling({ maxQueuedBytes: 1_000 });
     const events = buildSession(10);
     await endpoint.publish(...events);
     const sink = new TestSink(1);
@@ -427,7 +427,7 @@ describe('a replay', () => {
   });
 
   it('hub reads live Events that do not fit into the queue during a replay from the log, and loses none [B-110, B-215, B-225]', async () => {
-    const endpoint = testEndpoint({ queueBytes: 2_000, replayWriteBytes: 1 });
+    const endpoint = testEndpoint({ maxQueuedBytes: 2_000, replayWriteBytes: 1 });
     const before = buildSession(5);
     await endpoint.publish(...before);
     const sink = new TestSink(1);
@@ -454,7 +454,7 @@ describe('a replay', () => {
   });
 
   it('hub repeats the catch-up until no committed Event is missing', async () => {
-    const endpoint = testEndpoint({ queueBytes: 1_000, replayWriteBytes: 1 });
+    const endpoint = testEndpoint({ maxQueuedBytes: 1_000, replayWriteBytes: 1 });
     const all = buildSession(200, { severity: 'notice' });
     await endpoint.publish(...all.slice(0, 4));
     const sink = new TestSink(1);
@@ -471,7 +471,7 @@ describe('a replay', () => {
 
   it('hub closes a consumer if Events that the log cannot deliver again fill its queue during a replay [B-180, B-226]', async () => {
     const [event] = buildSession(1, { severity: 'notice' });
-    const endpoint = testEndpoint({ queueBytes: cost(event!) * 3, replayWriteBytes: 1 });
+    const endpoint = testEndpoint({ maxQueuedBytes: cost(event!) * 3, replayWriteBytes: 1 });
     await endpoint.publish(event!);
     const sink = new TestSink(1);
     const connection = consumer(endpoint, sink, { from: 'all' });
@@ -491,7 +491,7 @@ describe('a replay', () => {
   });
 
   it('hub sends a subscription that starts during a replay only later Events, also if they come from the log [B-162, B-215]', async () => {
-    const endpoint = testEndpoint({ queueBytes: 2_000, replayWriteBytes: 1 });
+    const endpoint = testEndpoint({ maxQueuedBytes: 2_000, replayWriteBytes: 1 });
     await endpoint.publish(buildWire({ agent: 'a1' }), buildWire({ agent: 'a1' }));
     const sink = new TestSink(1);
     const connection = consumer(endpoint, sink, {
@@ -518,7 +518,7 @@ describe('a replay', () => {
   });
 
   it('hub keeps the order if an Event is committed in the tick in which a replay ends [B-225]', async () => {
-    const endpoint = testEndpoint({ queueBytes: 1 });
+    const endpoint = testEndpoint({ maxQueuedBytes: 1 });
     const events = buildSession(3);
     await endpoint.publish(events[0]!);
     const sink = new TestSink();
@@ -532,7 +532,7 @@ describe('a replay', () => {
   });
 
   it('hub sends one copy at the widest ceiling if a catch-up serves several subscriptions [B-224]', async () => {
-    const endpoint = testEndpoint({ queueBytes: 1 });
+    const endpoint = testEndpoint({ maxQueuedBytes: 1 });
     await endpoint.publish(buildWire());
     const sink = new TestSink();
     consumer(

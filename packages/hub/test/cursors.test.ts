@@ -53,7 +53,7 @@ it.each<[string, (hub: Hub, cursor: string) => Promise<string>]>([
   ['has a malformed checkpoint', async (_, cursor) => `${cursor}~x`],
   ['lies ahead', async (_, cursor) => `${cursor}9`],
 ])('a cursor that %s is refused, and from applies', async (_, spoil) => {
-  const hub = createHub({ log: memoryLog(new ReplayBuffer({ sessions: 1 })) });
+  const hub = createHub({ events: memoryLog(new ReplayBuffer({ sessions: 1 })) });
   const cursor = await spoil(hub, await takeCursor(hub));
   await emit(hub, 'stored');
   const { sessions, cursors } = await subscribe(hub, { from: 'all', cursor });
@@ -64,7 +64,7 @@ it.each([
   ['', [], 'abc'],
   [' and a gap, once one is evicted', [''], 'abcd'],
 ])('a cursor gets the three sessions that fit%s', async (_, gaps, missed) => {
-  const hub = createHub({ log: memoryLog(new ReplayBuffer({ sessions: 3 })) });
+  const hub = createHub({ events: memoryLog(new ReplayBuffer({ sessions: 3 })) });
   await emit(hub, 'before');
   const cursor = await takeCursor(hub);
   for (const session of missed) await emit(hub, session);
@@ -74,7 +74,7 @@ it.each([
 });
 
 it('a cursor gets the Events on both sides of a gap, once each', async () => {
-  const hub = createHub({ log: memoryLog(new ReplayBuffer({ perSession: 1, chunk: 1 })) });
+  const hub = createHub({ events: memoryLog(new ReplayBuffer({ perSession: 1, chunk: 1 })) });
   const cursor = await takeCursor(hub);
   for (const session of 'abc') await emit(hub, session, { seq: 0 });
   await emit(hub, 'b', { id: 'b9', seq: 9 });
@@ -96,7 +96,7 @@ it('a cursor from before a restart gets a gap, and all that has arrived since', 
 });
 
 it('a cursor gets a late Event, and one without a position in an unknown session', async () => {
-  const hub = createHub({ log: memoryLog(new ReplayBuffer({ perSession: 2 })) });
+  const hub = createHub({ events: memoryLog(new ReplayBuffer({ perSession: 2 })) });
   for (const seq of [1, 2]) await emit(hub, 'known', { id: `e${seq}`, seq });
   const cursor = await takeCursor(hub);
   await emit(hub, 'known', { seq: 0 });
@@ -142,7 +142,7 @@ it("a first replay isn't told of an earlier loss", async () => {
 });
 
 it("one report covers a replay if the log can't place its losses", async () => {
-  const hub = createHub({ log: { ...memoryLog(), findLoss: async (offset) => offset } });
+  const hub = createHub({ events: { ...memoryLog(), findLoss: async (offset) => offset } });
   const cursor = await takeCursor(hub);
   await play(hub, 'abc');
   expect((await subscribe(hub, { cursor })).gaps).toEqual([0]);
@@ -151,8 +151,8 @@ it("one report covers a replay if the log can't place its losses", async () => {
 it.each([
   ['in its queue', Infinity],
   ['in the log', 2000],
-])('a busy consumer hears of a loss between the Events that wait %s', async (_, queueBytes) => {
-  const hub = createHub({ queueBytes });
+])('a busy consumer hears of a loss between the Events that wait %s', async (_, maxQueuedBytes) => {
+  const hub = createHub({ maxQueuedBytes });
   const { sink, sessions, gaps } = await subscribe(hub, { cursor: '' });
   sink.room = 0;
   await play(hub, 'ab!cdefghij!k');
@@ -221,7 +221,7 @@ it('cursors follow Events, come seldom without a match, and never unasked or whi
 
 it('a slow consumer gets no cursor past its queue, and is disconnected instead of losing Events', async () => {
   const clock = fakeClock();
-  const hub = createHub({ queueBytes: 1000 });
+  const hub = createHub({ maxQueuedBytes: 1000 });
   const { sink, cursors } = await subscribe(hub, { cursor: '' });
   sink.room = 0;
   for (const session of 'abcdefgh') {
@@ -265,7 +265,10 @@ it('an Event that arrives while a cursor is being resolved comes once, after the
   const log = memoryLog();
   const gate = withResolvers();
   const hub = createHub({
-    log: { ...log, resolveCursor: (cursor) => gate.promise.then(() => log.resolveCursor(cursor)) },
+    events: {
+      ...log,
+      resolveCursor: (cursor) => gate.promise.then(() => log.resolveCursor(cursor)),
+    },
   });
   const cursor = await takeCursor(hub);
   await emit(hub, 'a');
@@ -353,13 +356,13 @@ it("a session's loss is reported once and at once to the cursors that it may con
 
 it("no cursor is sent for Events that the log has, but the hub hasn't delivered yet", async () => {
   const log = memoryLog();
-  const hub = createHub({ log: { ...log, onCommit: () => () => undefined } });
+  const hub = createHub({ events: { ...log, onCommit: () => () => undefined } });
   await emit(hub, 'undelivered');
   expect((await subscribe(hub, { cursor: '' })).cursors).toEqual([]);
 });
 
 it('all comes by arrival, after a cursor from which it can be resumed without a gap', async () => {
-  const hub = createHub({ log: memoryLog(new ReplayBuffer({ sessions: 2 })) });
+  const hub = createHub({ events: memoryLog(new ReplayBuffer({ sessions: 2 })) });
   await emit(hub, 'evicted');
   for (const [seq, session] of ['a', 'b', 'a'].entries()) {
     await emit(hub, session, { id: `e${seq}`, seq });
@@ -392,7 +395,7 @@ it.each([
 
 it("a cursor isn't reused once its offset stands for other Events, as after a failover", async () => {
   let tag = 'before';
-  const hub = createHub({ log: { ...memoryLog(), cursor: () => `${tag}:0` } });
+  const hub = createHub({ events: { ...memoryLog(), cursor: () => `${tag}:0` } });
   expect(await takeCursor(hub)).toBe('before:0');
   tag = 'after';
   expect(await takeCursor(hub)).toBe('after:0');

@@ -7,13 +7,13 @@ const logWith = (members: object): EventLog => ({ ...memoryLog(), ...members });
 
 it.each(Object.keys(memoryLog()))('a log without %s is refused by name', (name) => {
   const log = logWith({ [name]: undefined });
-  expect(() => createHub({ log })).toThrow(`the log lacks ${name}.`);
+  expect(() => createHub({ events: log })).toThrow(`the log lacks ${name}.`);
   expect(() => followLog(log, 'test', () => undefined)).toThrow(`the log lacks ${name}.`);
 });
 
 it.each(Object.keys(loneSharing()))('a shared log without %s is refused by name', (name) => {
   const log = logWith({ shared: { ...loneSharing(), [name]: undefined } });
-  expect(() => createHub({ log })).toThrow(`the log lacks shared.${name}.`);
+  expect(() => createHub({ events: log })).toThrow(`the log lacks shared.${name}.`);
 });
 
 it.each<[unknown, string]>([
@@ -22,9 +22,14 @@ it.each<[unknown, string]>([
   [Promise.resolve(memoryLog()), 'append, onCommit,'],
   [null, 'append, onCommit,'],
 ])('a value of the wrong type counts as missing (%#)', (log, names) => {
-  expect(() => createHub({ log: log as EventLog })).toThrow(`the log lacks ${names}`);
+  expect(() => createHub({ events: log as EventLog })).toThrow(`the log lacks ${names}`);
 });
 
 it('a log may inherit its members, as an instance of a class does', () => {
-  expect(() => createHub({ log: Object.create(memoryLog()) as EventLog })).not.toThrow();
+  expect(() => createHub({ events: Object.create(memoryLog()) as EventLog })).not.toThrow();
+});
+
+it('a log that is passed as `log` is refused, rather than replaced by memory', () => {
+  // @ts-expect-error -- JavaScript has no compiler to catch this
+  expect(() => createHub({ log: memoryLog() })).toThrow('pass the log as events');
 });

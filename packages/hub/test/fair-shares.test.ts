@@ -56,7 +56,7 @@ it("a sender's replays beyond the limit wait for its earlier ones, but nobody el
   let reads = 0;
   const endless = { next: () => new Promise<never>(() => (reads += 1)) };
   const hub = createHub({
-    log: { ...log, replay: () => ({ [Symbol.asyncIterator]: () => endless }) },
+    events: { ...log, replay: () => ({ [Symbol.asyncIterator]: () => endless }) },
   });
   const cursor = log.cursor();
   await hub.ingest([buildWire()], POST);
@@ -96,7 +96,7 @@ it("consumers that don't read hold up no other replay of their sender", async ()
 
 it('a command that is too large for a log in memory is not delivered', async () => {
   const log = memoryLog(new ReplayBuffer({ bytes: 10_000 }));
-  const hub = createHub({ log, commands: createRouter() });
+  const hub = createHub({ events: log, commands: createRouter() });
   const agent = peer();
   hub.connect({ sink: new TestSink(), principal: agent.principal, peer: agent });
   const from = { principal: agent.principal, via: 'connection', connection: agent } as const;

@@ -150,8 +150,8 @@ describe('the change from replay to live', () => {
         fc.nat(20),
         fc.integer({ min: 1, max: 3 }),
         fc.integer({ min: 400, max: 4_000 }),
-        async (steps, subscribeAt, room, queueBytes) => {
-          const endpoint = testEndpoint({ queueBytes, replayWriteBytes: 300 });
+        async (steps, subscribeAt, room, maxQueuedBytes) => {
+          const endpoint = testEndpoint({ maxQueuedBytes, replayWriteBytes: 300 });
           const writer = new Writer(endpoint);
           const got: WireEvent[] = [];
           let repeatsAfter = 0;
@@ -223,8 +223,8 @@ describe('the change from replay to live', () => {
           },
         ),
         fc.integer({ min: 400, max: 3_000 }),
-        async (steps, queueBytes) => {
-          const endpoint = testEndpoint({ queueBytes, replayWriteBytes: 300 });
+        async (steps, maxQueuedBytes) => {
+          const endpoint = testEndpoint({ maxQueuedBytes, replayWriteBytes: 300 });
           const writer = new Writer(endpoint);
           const sink = new TestSink(3);
           const connection = endpoint.hub.connect({ sink, principal: EVERYTHING });
@@ -309,10 +309,10 @@ describe('the change from replay to live', () => {
         fc.integer({ min: 1, max: 12 }),
         fc.integer({ min: 1, max: 3 }),
         fc.integer({ min: 400, max: 4_000 }),
-        async (steps, perSession, room, queueBytes) => {
+        async (steps, perSession, room, maxQueuedBytes) => {
           const commits: (() => void)[] = [];
           const log = memoryLog(new ReplayBuffer({ perSession, chunk: 3 }));
-          const hub = createHub({ log, id: 'test', queueBytes, replayWriteBytes: 300 });
+          const hub = createHub({ events: log, id: 'test', maxQueuedBytes, replayWriteBytes: 300 });
           const last = new Map<string, number>(SESSIONS.map((name) => [name, 0]));
           const written = new Map<string, number>(last);
           let sink = new TestSink(room);

@@ -147,7 +147,7 @@ describe('many', () => {
   });
 
   it('hub sends a large commit in few writes, and stops after the first if the sink is full', async () => {
-    const endpoint = testEndpoint({ queueBytes: 500_000 });
+    const endpoint = testEndpoint({ maxQueuedBytes: 500_000 });
     const [quick, stuck] = [new TestSink(), new TestSink(1)];
     for (const sink of [quick, stuck]) {
       endpoint.hub.connect({ sink, principal: EVERYTHING }).subscribe({ id: 's' });
@@ -175,7 +175,7 @@ describe('many', () => {
 
 describe('a sink', () => {
   it('hub accepts calls from every callback of a sink', async () => {
-    const endpoint = testEndpoint({ queueBytes: 2_000 });
+    const endpoint = testEndpoint({ maxQueuedBytes: 2_000 });
     const sink = new TestSink();
     const connection = endpoint.hub.connect({ sink, principal: EVERYTHING });
     let calls = 0;
@@ -202,7 +202,7 @@ describe('a sink', () => {
   });
 
   it('hub closes and serves others although one sink stays full', async () => {
-    const endpoint = testEndpoint({ shutdownMs: 1 });
+    const endpoint = testEndpoint({ shutdownTimeoutMs: 1 });
     const stuck: WireEvent[] = [];
     endpoint.hub
       .connect({

@@ -190,9 +190,9 @@ describe('close', () => {
     expect(sink.closing).toBeUndefined();
   });
 
-  it('hub waits at most shutdownMs for consumers and log', async () => {
+  it('hub waits at most shutdownTimeoutMs for consumers and log', async () => {
     const clock = fakeClock();
-    const { hub, publish } = testEndpoint({ shutdownMs: 500 });
+    const { hub, publish } = testEndpoint({ shutdownTimeoutMs: 500 });
     const sink = new TestSink(1);
     hub.connect({ sink, principal: EVERYTHING }).subscribe({ id: 's' });
     for (const event of buildSession(3)) await publish(event);
@@ -289,11 +289,11 @@ describe('options', () => {
     'maxSubscriptions',
     'maxPositions',
     'maxUncommittedBytes',
-    'queueBytes',
+    'maxQueuedBytes',
     'replayStallMs',
     'replayWriteBytes',
   ])('hub accepts a whole number above 0 or Infinity for %s', (name) => {
-    const make = (value: unknown) => createHub({ log: new TestLog(), id: 'x', [name]: value });
+    const make = (value: unknown) => createHub({ events: new TestLog(), id: 'x', [name]: value });
     for (const bad of [0, -1, 1.5, NaN, '5', null]) expect(() => make(bad)).toThrow(RangeError);
     for (const good of [1, 2 ** 30, Infinity, undefined]) make(good);
   });
@@ -309,19 +309,21 @@ describe('options', () => {
 
   it('hub rejects an empty id', () => {
     for (const id of ['', 7]) {
-      expect(() => createHub({ log: new TestLog(), id: id as never })).toThrow(TypeError);
+      expect(() => createHub({ events: new TestLog(), id: id as never })).toThrow(TypeError);
     }
   });
 
   it('hub rejects waits that no timer can count', () => {
-    for (const name of ['replayStallMs', 'shutdownMs']) {
-      expect(() => createHub({ log: new TestLog(), id: 'x', [name]: 2 ** 31 })).toThrow(RangeError);
+    for (const name of ['replayStallMs', 'shutdownTimeoutMs']) {
+      expect(() => createHub({ events: new TestLog(), id: 'x', [name]: 2 ** 31 })).toThrow(
+        RangeError,
+      );
     }
   });
 
   it('hub sets no timers if its waits are Infinity', async () => {
     const clock = fakeClock();
-    const { hub, publish } = testEndpoint({ replayStallMs: Infinity, shutdownMs: Infinity });
+    const { hub, publish } = testEndpoint({ replayStallMs: Infinity, shutdownTimeoutMs: Infinity });
     await publish(...buildSession(2));
     hub
       .connect({ sink: new TestSink(1), principal: EVERYTHING })
@@ -332,8 +334,8 @@ describe('options', () => {
     await closed;
   });
 
-  it('hub closes without waiting for slow consumers if shutdownMs is 0', async () => {
-    const { hub, publish } = testEndpoint({ shutdownMs: 0 });
+  it('hub closes without waiting for slow consumers if shutdownTimeoutMs is 0', async () => {
+    const { hub, publish } = testEndpoint({ shutdownTimeoutMs: 0 });
     const sink = new TestSink(1);
     hub.connect({ sink, principal: EVERYTHING }).subscribe({ id: 's' });
     for (const event of buildSession(2)) await publish(event);

@@ -149,7 +149,7 @@ describe('a log in memory', () => {
 
 describe('a hub on a log in memory', () => {
   it('hub with a memoryLog replays every Event that was answered, and sends later ones live [B-097, B-213, B-216]', async () => {
-    const hub = createHub({ log: memoryLog(new ReplayBuffer({ perSession: 3 })), id: 'relay' });
+    const hub = createHub({ events: memoryLog(new ReplayBuffer({ perSession: 3 })), id: 'relay' });
     expect(hub.info().capabilities.replay).toEqual({ buffer: 3, all: true });
     const events = buildSession(6);
     for (const event of events.slice(0, 5)) await hub.ingest([event], POST);
@@ -165,7 +165,7 @@ describe('a hub on a log in memory', () => {
   });
 
   it('hub with a memoryLog stores Events while no consumer is connected', async () => {
-    const hub = createHub({ log: memoryLog(new ReplayBuffer()), id: 'relay' });
+    const hub = createHub({ events: memoryLog(new ReplayBuffer()), id: 'relay' });
     const first = new TestSink();
     const connection = hub.connect({ sink: first, principal: EVERYTHING });
     connection.subscribe({ id: 's' });
@@ -182,7 +182,7 @@ describe('a hub on a log in memory', () => {
   });
 
   it('hub sends the gap marker of a completely evicted session before its next Event', async () => {
-    const hub = createHub({ log: memoryLog(new ReplayBuffer({ sessions: 1 })), id: 'relay' });
+    const hub = createHub({ events: memoryLog(new ReplayBuffer({ sessions: 1 })), id: 'relay' });
     await hub.ingest(buildSession(3, { session: 'old' }), POST);
     await hub.ingest(buildSession(1, { session: 'new' }), POST);
     const sink = new TestSink();
@@ -198,7 +198,7 @@ describe('a hub on a log in memory', () => {
 
   describe('a hub that began empty, when a consumer names an unknown session', () => {
     const comingBack = async (seq: number) => {
-      const hub = createHub({ log: memoryLog(new ReplayBuffer()), id: 'relay' });
+      const hub = createHub({ events: memoryLog(new ReplayBuffer()), id: 'relay' });
       const sink = new TestSink();
       hub
         .connect({ sink, principal: EVERYTHING })
@@ -237,7 +237,11 @@ describe('a hub on a log in memory', () => {
     });
 
     it('hub remembers at most maxPositions such markers, and none after the subscription has ended', async () => {
-      const hub = createHub({ log: memoryLog(new ReplayBuffer()), id: 'relay', maxPositions: 2 });
+      const hub = createHub({
+        events: memoryLog(new ReplayBuffer()),
+        id: 'relay',
+        maxPositions: 2,
+      });
       const sink = new TestSink();
       const connection = hub.connect({ sink, principal: EVERYTHING });
       const from = (...sessions: string[]) =>
@@ -265,7 +269,7 @@ describe('a hub on a log in memory', () => {
   ])(
     'a token that resumes the session of %s gets only markers it may read',
     async (_, agent, markers) => {
-      const hub = createHub({ log: memoryLog(new ReplayBuffer({ perSession: 2 })) });
+      const hub = createHub({ events: memoryLog(new ReplayBuffer({ perSession: 2 })) });
       await hub.ingest(
         [6, 7, 8].map((seq) => buildWire({ agent: 'zed', seq })),
         POST,
@@ -284,7 +288,7 @@ describe('a hub on a log in memory', () => {
 
   describe('a hub whose source lost Events', () => {
     it('hub sends current and reconnecting subscribers a gap marker before the next Event [B-100]', async () => {
-      const hub = createHub({ log: memoryLog(new ReplayBuffer()), id: 'relay' });
+      const hub = createHub({ events: memoryLog(new ReplayBuffer()), id: 'relay' });
       const all = new TestSink();
       const other = new TestSink();
       hub.connect({ sink: all, principal: EVERYTHING }).subscribe({ id: 'all' });
@@ -312,7 +316,7 @@ describe('a hub on a log in memory', () => {
     });
 
     it('hub names the first of two losses, before the Events between them', async () => {
-      const hub = createHub({ log: memoryLog(new ReplayBuffer()), id: 'relay' });
+      const hub = createHub({ events: memoryLog(new ReplayBuffer()), id: 'relay' });
       const sink = new TestSink();
       hub.connect({ sink, principal: EVERYTHING }).subscribe({ id: 's' });
       await hub.missed(EVERYTHING, { session: 's1', epoch: 0, seq: 5 });

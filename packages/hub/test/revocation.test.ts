@@ -8,7 +8,11 @@ import { createHub, memoryLog } from '../src/index.js';
 function setUp() {
   const revoked = new Set<Principal>();
   const log = memoryLog(new ReplayBuffer({}));
-  const hub = createHub({ log, id: 'hub', isRevoked: (principal) => revoked.has(principal) });
+  const hub = createHub({
+    events: log,
+    id: 'hub',
+    isRevoked: (principal) => revoked.has(principal),
+  });
   const connect = (name: string) => {
     const principal: Principal = {
       name,

@@ -136,7 +136,7 @@ describe('a filtered replay', () => {
         }
       },
     };
-    const hub = createHub({ log });
+    const hub = createHub({ events: log });
     await hub.ingest(events, POST);
     const sink = new TestSink();
     const request = { id: 's', from: 'all', live: false, filter: compileFilter(filter) } as const;

@@ -31,7 +31,7 @@ const eventsOf = (sessions: string[], count = 1): WireEvent[] =>
 function setUp() {
   const log = memoryLog(new ReplayBuffer({ perSession: 1 }));
   const replay = vi.fn<EventLog['replay']>((from, upTo) => log.replay(from, upTo));
-  return { hub: createHub({ log: { ...log, replay }, commands: createRouter() }), replay };
+  return { hub: createHub({ events: { ...log, replay }, commands: createRouter() }), replay };
 }
 
 async function subscribe(hub: Hub, request: Partial<SubscribeRequest> = {}, principal = KIM) {

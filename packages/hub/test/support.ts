@@ -302,7 +302,7 @@ export interface TestEndpoint {
 export function testEndpoint(options: Partial<HubOptions> & { depth?: number } = {}): TestEndpoint {
   const { depth, ...rest } = options;
   const log = new TestLog(depth);
-  const hub = createHub({ log, id: 'test', ...rest });
+  const hub = createHub({ events: log, id: 'test', ...rest });
   return {
     hub,
     log,

@@ -31,7 +31,7 @@ export interface Host {
   readonly hub: Hub;
   /** Authenticates callers, and enforces the rate limit. */
   readonly access: Access;
-  readonly log: Log;
+  readonly logger: Logger;
   /** Persists plugin state across restarts. */
   readonly state: StateStore;
   readonly notices: Notices;
@@ -140,7 +140,7 @@ export interface Metric {
 type MetricValue = number | Readonly<Record<string, number>> | undefined;
 
 /** The endpoint's logger. Never log a token, a query string or an Event's content. */
-export interface Log {
+export interface Logger {
   info(info: object, message: string): void;
   warn(info: object, message: string): void;
   error(info: object, message: string): void;

@@ -1,7 +1,7 @@
 export type {
   Host,
   HostStore,
-  Log,
+  Logger,
   Metric,
   ReadableLog,
   RouteHandler,

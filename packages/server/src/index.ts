@@ -1,4 +1,4 @@
 export type { Login, User } from '@aepkit/access';
-export type { Log } from './log.js';
+export type { Logger } from './logger.js';
 export { type AepServer, createServer, type ServerOptions } from './server.js';
 export type { ServerTransport } from './transport.js';

@@ -5,7 +5,7 @@ import { type EventLog, type Follower, followLog } from '@aepkit/hub';
 import { backgroundTimers, checkDuration, delay, groupBy, within } from '@aepkit/utils';
 import { backoffMs } from '@aepkit/utils/http';
 
-import type { Log } from './log.js';
+import type { Logger } from './logger.js';
 
 const MAX_ATTEMPTS = 5;
 const BACKOFF = { minMs: 250, maxMs: 2000 };
@@ -18,7 +18,7 @@ export interface OnEventOptions {
    * continue after a restart, and if servers share the log, only one makes them.
    *
    * A call that fails is retried, and after five attempts the Event is skipped. Both are reported
-   * to `log`, or else to the console. To never skip an Event, use `followLog` in `@aepkit/hub`.
+   * to `logger`, or else to the console. To never skip an Event, use `followLog` in `@aepkit/hub`.
    */
   readonly onEvent?: ((event: AepEvent) => unknown) | undefined;
   /**
@@ -33,9 +33,9 @@ export interface OnEventOptions {
 /** @throws RangeError if the timeout is invalid */
 export function watchEvents(
   events: EventLog,
-  options: OnEventOptions & { readonly log?: Log | undefined },
+  options: OnEventOptions & { readonly logger?: Logger | undefined },
 ): Follower | undefined {
-  const { onEvent, onEventTimeoutMs = DEFAULT_TIMEOUT_MS, log = console } = options;
+  const { onEvent, onEventTimeoutMs = DEFAULT_TIMEOUT_MS, logger = console } = options;
   const timeoutMs = checkDuration('onEventTimeoutMs', onEventTimeoutMs);
   if (onEvent === undefined) return undefined;
 
@@ -55,10 +55,10 @@ export function watchEvents(
       if (result === 'done') return;
       if (result === undefined || attempt === MAX_ATTEMPTS) {
         const problem = result ? `failed ${attempt} times` : `took longer than ${timeoutMs} ms`;
-        log.error({ ...info, ...result }, `onEvent ${problem}, so the Event is skipped`);
+        logger.error({ ...info, ...result }, `onEvent ${problem}, so the Event is skipped`);
         return;
       }
-      if (attempt === 1) log.warn({ ...info, ...result }, 'onEvent failed, and will be retried');
+      if (attempt === 1) logger.warn({ ...info, ...result }, 'onEvent failed, and will be retried');
       await delay(backgroundTimers, backoffMs(attempt - 1, BACKOFF), signal);
     }
   }
@@ -75,6 +75,9 @@ export function watchEvents(
         }),
       );
     },
-    { graceMs: timeoutMs, onError: (err) => log.error({ err }, 'onEvent cannot follow the log') },
+    {
+      graceMs: timeoutMs,
+      onError: (err) => logger.error({ err }, 'onEvent cannot follow the log'),
+    },
   );
 }

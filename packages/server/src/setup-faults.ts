@@ -3,7 +3,7 @@
 import { type Backend, type RequestInfo, RouteError } from '@aepkit/binding';
 import { defined, ownString, sanitizeLine } from '@aepkit/utils';
 
-import { type Log, WARN_INTERVAL_MS } from './log.js';
+import { type Logger, WARN_INTERVAL_MS } from './logger.js';
 
 const MAX_HEADER_LENGTH = 200;
 const FORWARD_HOST = 'have your proxy forward Host (in nginx: proxy_set_header Host $http_host;)';
@@ -24,7 +24,7 @@ const FAULTS: Readonly<Record<string, string>> = {
 export type FaultLogger = (code: string, request?: RequestInfo) => void;
 
 /** Anyone can provoke these faults, so each is logged at most once a minute. */
-export function faultLogger(log: Log, faults: Readonly<Record<string, string>>): FaultLogger {
+export function faultLogger(logger: Logger, faults: Readonly<Record<string, string>>): FaultLogger {
   const warnedAt = new Map<string, number>();
   return (code, request) => {
     const message = ownString(faults, code);
@@ -33,13 +33,13 @@ export function faultLogger(log: Log, faults: Readonly<Record<string, string>>):
     if (now - (warnedAt.get(code) ?? -Infinity) < WARN_INTERVAL_MS) return;
     warnedAt.set(code, now);
     const [origin, host] = ['origin', 'host'].map((name) => quoteHeader(request, name));
-    log.warn(defined({ code, origin, host }), message);
+    logger.warn(defined({ code, origin, host }), message);
   };
 }
 
 /** Wraps a backend. */
-export function reportSetupFaults(backend: Backend, log: Log): Backend {
-  const logFault = faultLogger(log, FAULTS);
+export function reportSetupFaults(backend: Backend, logger: Logger): Backend {
+  const logFault = faultLogger(logger, FAULTS);
 
   function report(error: unknown, request?: RequestInfo): void {
     if (error instanceof RouteError) logFault(ownString(error.members, 'code') ?? '', request);

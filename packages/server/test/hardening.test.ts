@@ -1,7 +1,7 @@
 // Plain clients that know nothing of AEP's errors, and keep sending the same bad message.
 import { on, once } from 'node:events';
 
-import { buildWire, watchLog } from '@aepkit/testkit';
+import { buildWire, watchLogger } from '@aepkit/testkit';
 import { expect, it, onTestFinished } from 'vitest';
 
 import { createServer } from '../src/index.js';
@@ -17,13 +17,13 @@ const BAD = [
 ];
 
 async function start() {
-  const { log, messages } = watchLog();
+  const { logger, messages } = watchLogger();
   const stored: string[] = [];
   const aep = createServer({
     tokens: [{ name: 'mine', token, scopes: ['emit'], only: { agent: ['mine'] } }],
     maxEventBytes: 1000,
     onEvent: ({ id }) => stored.push(id),
-    log,
+    logger,
   });
   onTestFinished(aep.close);
   function expectOneWarning(binding: string): void {

@@ -109,7 +109,7 @@ describe('client and server', () => {
   it('client and server agree on the meaning of every error', async () => {
     await using at = await endpoint({
       ...WITH_TOKEN,
-      binding: { maxEventBytes: 1_000, maxBatch: 4 },
+      binding: { maxEventBytes: 1_000, maxBatchEvents: 4 },
     });
     const url = `${at.url}/events`;
     const emitter = connect(url, { token: TOKEN });

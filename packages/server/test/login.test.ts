@@ -92,8 +92,8 @@ it("login gets the URL, the headers and Node's request of each binding in Expres
 });
 
 it('a stranger gets a 401, and a failed login a 503 whose cause only the log gets', async () => {
-  const log = { warn: vi.fn(), error: vi.fn(), debug: vi.fn() };
-  const { url, login, post } = await start({ log });
+  const logger = { warn: vi.fn(), error: vi.fn(), debug: vi.fn() };
+  const { url, login, post } = await start({ logger });
   expect((await fetch(`${url}/stream`)).status).toBe(401);
 
   const err = new Error('secret');
@@ -102,7 +102,7 @@ it('a stranger gets a 401, and a failed login a 503 whose cause only the log get
     expect(response.status).toBe(503);
     expect(await response.text()).not.toContain('secret');
   }
-  expect(log.error).toHaveBeenCalledWith({ err }, 'login failed');
+  expect(logger.error).toHaveBeenCalledWith({ err }, 'login failed');
 });
 
 it("only an allowed origin can use a user's cookie", async () => {

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { type IncomingMessage, request } from 'node:http';
 
 import { type EventLog, memoryLog } from '@aepkit/hub';
-import { buildWire, FROM_LOOPBACK, watchLog } from '@aepkit/testkit';
+import { buildWire, FROM_LOOPBACK, watchLogger } from '@aepkit/testkit';
 import { expect, it, onTestFinished, vi } from 'vitest';
 
 import { createServer } from '../src/index.js';
@@ -16,12 +16,12 @@ const headers = {
 };
 
 async function start(events: EventLog = memoryLog()) {
-  const { log, messages } = watchLog();
+  const { logger, messages } = watchLogger();
   const tokens = [
     { name: 'builder', token, scopes: ['emit', 'observe'] as const },
     { name: 'reader', token: `read-${token}`, scopes: ['observe'] as const },
   ];
-  const aep = createServer({ tokens, events, log });
+  const aep = createServer({ tokens, events, logger });
   onTestFinished(aep.close);
   const stored: string[] = [];
   events.onCommit((batch) => stored.push(...batch.events.map(({ json }) => json)));

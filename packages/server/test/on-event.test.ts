@@ -1,6 +1,6 @@
 import type { AepEvent } from '@aepkit/envelope';
 import { memoryLog } from '@aepkit/hub';
-import { buildWire, watchLog } from '@aepkit/testkit';
+import { buildWire, watchLogger } from '@aepkit/testkit';
 import { withResolvers } from '@aepkit/utils';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 
@@ -14,14 +14,14 @@ afterEach(() => {
 
 /** Ids such as `a0` give an Event's session and `seq`. */
 function start(handle: (id: string) => unknown, options: ServerOptions = {}) {
-  const { log, messages } = watchLog();
+  const { logger, messages } = watchLogger();
   const events = options.events ?? memoryLog();
   const calls: string[] = [];
   function onEvent({ id }: AepEvent): unknown {
     calls.push(id);
     return handle(id);
   }
-  const { close } = createServer({ log, events, onEvent, ...options });
+  const { close } = createServer({ logger, events, onEvent, ...options });
   async function send(...ids: string[]): Promise<void> {
     await events.append(ids.map((id) => buildWire({ id, session: id[0], seq: Number(id[1]) })));
     await vi.advanceTimersByTimeAsync(0);
@@ -69,7 +69,7 @@ it('a call of onEvent that hangs is reported and never repeated, and later Event
 
 it('without a log, a failure of onEvent goes to the console', async () => {
   const print = vi.spyOn(console, 'warn').mockReturnValue();
-  const { send } = start(vi.fn().mockRejectedValueOnce(new Error('down')), { log: undefined });
+  const { send } = start(vi.fn().mockRejectedValueOnce(new Error('down')), { logger: undefined });
   await send('a0');
   expect(print.mock.calls).toMatchObject([[{ err: { message: 'down' } }, expect.any(String)]]);
 });

@@ -220,13 +220,13 @@ it("leaves upgrades at other paths to the app's own listener", async () => {
 it('a client that keeps sending a bad message causes one warning a minute', async () => {
   vi.useFakeTimers({ toFake: ['performance'] });
   onTestFinished(() => void vi.useRealTimers());
-  const log = { warn: vi.fn(), error: vi.fn(), debug: vi.fn() };
-  const aep = create({ log });
+  const logger = { warn: vi.fn(), error: vi.fn(), debug: vi.fn() };
+  const aep = create({ logger });
   for (const elapsedMs of [0, 1, 1, 60_000]) {
     vi.advanceTimersByTime(elapsedMs);
     await post(aep, '{"secret":');
   }
-  expect(log.warn.mock.calls).toMatchObject([
+  expect(logger.warn.mock.calls).toMatchObject([
     [{ binding: 'http', status: 400, error: 'invalid-event' }, 'a request was rejected'],
     [{ repeats: 2 }, 'a request was rejected'],
   ]);

@@ -10,7 +10,7 @@ import { openFileLog } from '@aepkit/log-jsonl';
 
 const [folder, port, origins = ''] = process.argv.slice(2);
 const log = await openFileLog({ path: join(folder, 'log') });
-const hub = createHub({ log, id: `endpoint-${process.pid}` });
+const hub = createHub({ events: log, id: `endpoint-${process.pid}` });
 const tokens = [
   {
     name: 'all',

@@ -64,10 +64,10 @@ it('options can be undefined', () => {
     createServer({
       token,
       allowedOrigins: origins?.split(','),
-      maxBatch: limit,
+      maxBatchEvents: limit,
       maxConnections: limit,
     });
-    await receiveEvents(request, nothing, { sender: 42, maxBatch: limit });
+    await receiveEvents(request, nothing, { sender: 42, maxBatchEvents: limit });
     await postEvents(url, [], { token, headers, requestTimeoutMs: limit });
     readStream(url, { token, from, filter, idleTimeoutMs: limit });
     await acceptSocket(socket, { maxEventBytes: limit, identity: { agent: 'a', instance } });

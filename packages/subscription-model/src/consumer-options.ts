@@ -19,7 +19,7 @@ export interface ConsumerOptions extends PeerOptions {
    *
    * @defaultValue 10_000
    */
-  readonly maxRemembered?: number;
+  readonly maxSeen?: number;
   /**
    * Maximum number of events still waiting to be processed. Any more are reported as `postponed`.
    *
@@ -34,7 +34,7 @@ export function resolveConsumerOptions(options: ConsumerOptions): ConsumerSettin
   return {
     ...options,
     ...resolvePeerOptions(options, DEFAULT_MAX_DELIVERY_BYTES),
-    ...resolveLimits(options, { maxRemembered: 10_000, maxPending: 1_024 }),
+    ...resolveLimits(options, { maxSeen: 10_000, maxPending: 1_024 }),
   };
 }
 

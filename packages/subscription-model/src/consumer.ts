@@ -82,7 +82,7 @@ export class SubscriptionConsumer {
 
   constructor(options: ConsumerOptions) {
     this.#settings = resolveConsumerOptions(options);
-    this.#seenIds = new BoundedMap(this.#settings.maxRemembered, {
+    this.#seenIds = new BoundedMap(this.#settings.maxSeen, {
       onEvict: (_, id) => this.#pendingIds.delete(id),
     });
   }
@@ -112,14 +112,12 @@ export class SubscriptionConsumer {
     if (!isFinal(this.#state)) {
       throw new ConsumerError('already-open', 'the session is still open. Call close() first');
     }
-    const { heartbeatIntervalMs } = this.#settings;
+    const { heartbeatMs } = this.#settings;
     this.#sessionId = `sess_${createId()}`;
     this.#state = 'opened';
     this.#version = BOTH_VERSIONS;
     const capabilities =
-      heartbeatIntervalMs > 0
-        ? { capabilities: { heartbeat_interval_ms: heartbeatIntervalMs } }
-        : {};
+      heartbeatMs > 0 ? { capabilities: { heartbeat_interval_ms: heartbeatMs } } : {};
     this.#send({
       type: 'session.opened',
       payload: { session_id: this.#sessionId, version: MESSAGE_VERSION, ...capabilities },
@@ -133,10 +131,7 @@ export class SubscriptionConsumer {
    * @throws {@link FilterError} if the filter is invalid
    */
   subscribe(filter: FilterSource): ConsumerSubscription {
-    const subscription = new TrackedSubscription(
-      compileFilter(filter),
-      this.#settings.maxRemembered,
-    );
+    const subscription = new TrackedSubscription(compileFilter(filter), this.#settings.maxSeen);
     this.#subscriptions.add(subscription);
     if (this.#state === 'ready') this.#request(subscription);
     return subscription;
@@ -378,7 +373,7 @@ export class SubscriptionConsumer {
       return undefined;
     }
     this.#state = 'ready';
-    const { heartbeatIntervalMs, onItem } = this.#settings;
+    const { heartbeatMs, onItem } = this.#settings;
     const sessionId = this.#sessionId ?? '';
     const producerIntervalMs = peerHeartbeatMs(payload);
     const beat = (): void =>
@@ -389,7 +384,7 @@ export class SubscriptionConsumer {
         Math.max(producerIntervalMs, MIN_HEARTBEAT_MS),
         beat,
         (error) => this.#endSession('error', { error }),
-        heartbeatIntervalMs > 0 ? Math.max(producerIntervalMs, heartbeatIntervalMs) : Infinity,
+        heartbeatMs > 0 ? Math.max(producerIntervalMs, heartbeatMs) : Infinity,
       );
     }
     onItem({ type: 'ready', sessionId, capabilities: own(payload, 'capabilities') ?? null });

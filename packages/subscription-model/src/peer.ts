@@ -24,7 +24,7 @@ export interface PeerOptions {
    *
    * @defaultValue 0
    */
-  readonly heartbeatIntervalMs?: number;
+  readonly heartbeatMs?: number;
   /**
    * Maximum message size in bytes.
    *
@@ -42,9 +42,9 @@ export function resolvePeerOptions(
   if (typeof source !== 'string' || source === '') {
     throw new TypeError('source must be a non-empty string');
   }
-  const heartbeatIntervalMs = checkInteger('heartbeatIntervalMs', options.heartbeatIntervalMs ?? 0);
+  const heartbeatMs = checkInteger('heartbeatMs', options.heartbeatMs ?? 0);
   const maxMessageBytes = checkLimit('maxMessageBytes', options.maxMessageBytes ?? defaultBytes);
-  return { source, heartbeatIntervalMs, maxMessageBytes };
+  return { source, heartbeatMs, maxMessageBytes };
 }
 
 /** State of a session (C2). `closed` and `error` are final. */

@@ -103,8 +103,8 @@ export class ProducerSession implements Session {
 
   /** Handles `session.opened` (C2). */
   open(request: Message): void {
-    const { heartbeatIntervalMs } = this.core.settings;
-    const intervalMs = negotiateHeartbeatMs(heartbeatIntervalMs, request.payload);
+    const { heartbeatMs } = this.core.settings;
+    const intervalMs = negotiateHeartbeatMs(heartbeatMs, request.payload);
     const payload = { session_id: this.id };
     const onTimeout = (error: WireError): boolean =>
       this.end({ type: 'session.error', payload: { ...payload, error: { ...error } } });
@@ -142,7 +142,7 @@ export class ProducerSession implements Session {
       case 'capabilities.requested':
         this.send({
           type: 'capabilities.declared',
-          payload: this.#capabilities(this.core.settings.heartbeatIntervalMs),
+          payload: this.#capabilities(this.core.settings.heartbeatMs),
           causation_id: message.id,
         });
         break;
@@ -212,7 +212,7 @@ export class ProducerSession implements Session {
     return this.link.replay ? modes : modes.filter((mode) => mode !== 'replayable');
   }
 
-  #capabilities(heartbeatIntervalMs: number): JsonObject {
+  #capabilities(heartbeatMs: number): JsonObject {
     const { version, options, replay } = this.link;
     return {
       protocol: version.spec_version === SPEC_VERSION ? 'harmovela' : 'aep',
@@ -220,7 +220,7 @@ export class ProducerSession implements Session {
       transports: [options.transport],
       delivery_modes: this.#modes(),
       features: [...(replay ? ['replay', REPLAY_REPORT] : []), ...(options.features ?? [])],
-      heartbeat_interval_ms: heartbeatIntervalMs,
+      heartbeat_interval_ms: heartbeatMs,
     };
   }
 

@@ -474,7 +474,7 @@ describe('a consumer', () => {
   });
 
   it('consumer forgets the oldest ids first', () => {
-    const { consumer, event, events } = active({ maxRemembered: 2 });
+    const { consumer, event, events } = active({ maxSeen: 2 });
     for (const sequence of [1, 2, 3]) {
       event(`e${String(sequence)}`, sequence);
       consumer.processed(events().at(-1)!);
@@ -590,7 +590,7 @@ describe('a consumer', () => {
   });
 
   it('consumer sends heartbeats if both sides want them, and ends the session after three missing ones [S-127, S-128]', async () => {
-    const one = bench({ heartbeatIntervalMs: 100 });
+    const one = bench({ heartbeatMs: 100 });
     one.consumer.open();
     expect(one.sent()[0]?.payload).toMatchObject({ capabilities: { heartbeat_interval_ms: 100 } });
     one.say('session.ready', {
@@ -671,9 +671,9 @@ describe('a consumer', () => {
   it('consumer rejects invalid options', () => {
     for (const options of [
       { source: '' },
-      { heartbeatIntervalMs: -1 },
+      { heartbeatMs: -1 },
       { maxPending: 0 },
-      { maxRemembered: 1.5 },
+      { maxSeen: 1.5 },
       { maxMessageBytes: -1 },
     ]) {
       expect(() => bench(options)).toThrow();

@@ -578,7 +578,7 @@ describe('a peer that does not read', () => {
 
 describe('close', () => {
   it('close ends all sessions and releases stream and timer', () => {
-    const { peer, producer, publish, clock } = rig({ lifetimeMs: 1_000, heartbeatIntervalMs: 50 });
+    const { peer, producer, publish, clock } = rig({ lifetimeMs: 1_000, heartbeatMs: 50 });
     const one = peer();
     one.say('session.opened', {
       session_id: 'sess_1',

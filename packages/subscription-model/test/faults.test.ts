@@ -111,7 +111,7 @@ describe('a transport that throws', () => {
 
 describe('a transport that closes while it takes a message', () => {
   it('closing during a send leaves no heartbeat timer', async () => {
-    const { producer, clock } = rig({ heartbeatIntervalMs: 1_000 });
+    const { producer, clock } = rig({ heartbeatMs: 1_000 });
     const peer: Peer = new Peer(producer, {
       send: () => {
         peer.connection.close();
@@ -174,7 +174,7 @@ describe('a transport that closes while it takes a message', () => {
 describe('a clock that is set back', () => {
   it('setting the clock back delays heartbeats, repetitions and expiry by at most one timer [S-074, S-127, S-138]', async () => {
     const { producer, publish, clock } = rig({
-      heartbeatIntervalMs: 10_000,
+      heartbeatMs: 10_000,
       retry: { maxAttempts: Infinity },
       lifetimeMs: 120_000,
     });
@@ -381,7 +381,7 @@ describe('a producer that does not accept acknowledgements', () => {
       source: 'a',
       send: (text) => texts.push(text),
       onItem: () => undefined,
-      maxRemembered: 3,
+      maxSeen: 3,
       maxPending: 2,
     });
     const send = (type: string, payload: unknown, more: object = {}): void =>

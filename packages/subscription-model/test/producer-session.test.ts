@@ -214,7 +214,7 @@ describe('a session', () => {
       [50, 80, 80],
       [90, 80, 90],
     ] as const) {
-      const { peer, clock } = rig({ heartbeatIntervalMs: ours });
+      const { peer, clock } = rig({ heartbeatMs: ours });
       const one = peer();
       one.say('session.opened', {
         session_id: 'sess_1',
@@ -231,7 +231,7 @@ describe('a session', () => {
   });
 
   it('session fails after three missing heartbeats in a row [S-127, S-103]', async () => {
-    const { peer, producer, clock } = rig({ heartbeatIntervalMs: 100 });
+    const { peer, producer, clock } = rig({ heartbeatMs: 100 });
     const one = peer();
     one.say('session.opened', {
       session_id: 'sess_1',

@@ -64,7 +64,7 @@ export class RouteError<Code extends string = string> extends CodedError<Code> {
   }
 
   /**
-   * Returns the information that bindings pass to their `onRejection` callback. `cause` is what was
+   * Returns the information that bindings pass to their `onRejected` callback. `cause` is what was
    * thrown.
    */
   describe(cause: unknown): RejectedRequest<Code> {

@@ -150,7 +150,7 @@ function check() {
 async function supervise() {
   const broker =
     pattern === 'queue'
-      ? new Broker(await serve(address), { '/x': { queueBytes: 2 ** 30 } })
+      ? new Broker(await serve(address), { '/x': { maxQueuedBytes: 2 ** 30 } })
       : undefined;
   const nextId = () => Number(readLog().findLast(([event]) => event === 'started')?.[1] ?? -1) + 1;
   const children = {};

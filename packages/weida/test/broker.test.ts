@@ -41,7 +41,7 @@ async function rawConsumer(path: string, greeting?: Uint8Array) {
 
 describe.each(TRANSPORTS)('queues over %s', (transport) => {
   it('full queue rejects messages until one is processed [W-331, W-377, W-378, W-418, W-419]', async () => {
-    const { peer, stats } = await withQueue(transport, { queueBytes: 2000 });
+    const { peer, stats } = await withQueue(transport, { maxQueuedBytes: 2000 });
     expect(
       (await peer.request('/q', 'abc', { topic: 'é', contentType: 'x' })).header.achieved,
     ).toBe(2);
@@ -249,7 +249,7 @@ describe('rules of queues', () => {
   });
 
   it('unfinished messages of a queue share one byte budget', async () => {
-    const { path, peer } = await withQueue('unix', { queueBytes: 5000 });
+    const { path, peer } = await withQueue('unix', { maxQueuedBytes: 5000 });
     const raw = await rawClient(path);
     const [first, second] = [1, 2].map(() => raw.open(chunk(data('/q'), Buffer.alloc(3000))));
     expect((await second!.decoded()).frame).toMatchObject({ kind: 'ERROR', code: 2 });
@@ -317,7 +317,7 @@ describe('rules of queues', () => {
     for (const bad of [
       queues(65),
       { '/0': {}, '/echo': {} },
-      { '/0': {}, '/1': { queueBytes: 0 } },
+      { '/0': {}, '/1': { maxQueuedBytes: 0 } },
       { '/0': { redeliveryDelayMs: -1 } },
       { '/0': { maxAttempts: 3 } },
       { '/0': { maxAttempts: 3, deadLetters: '/1' } },

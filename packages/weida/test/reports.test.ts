@@ -61,7 +61,7 @@ describe.each(TRANSPORTS)('reports over %s', (transport) => {
 
   it('report ends with the error of a push that is rejected', async () => {
     const { server, peer } = await pair(transport);
-    new Broker(server, { '/q': { queueBytes: 1 } });
+    new Broker(server, { '/q': { maxQueuedBytes: 1 } });
     const { report, ended } = order(2);
     await codeOf(peer.push('/q', Buffer.alloc(2_000_000), { report }));
     expect(await ended).toBe('rejected');

@@ -12,7 +12,7 @@ export { copyTranscripts, readRecording, testHost } from './recordings.js';
 export { selfSigned } from './self-signed.js';
 export { loneSharing } from './sharing.js';
 export { cuttingProxy, rawClient } from './sockets.js';
-export { tick, watchLog } from './waiting.js';
+export { tick, watchLogger } from './waiting.js';
 
 export type { EventOverrides } from './events.js';
 export type { RecordedCall } from './hook-events.js';
@@ -21,5 +21,5 @@ export type { Receiver } from './receiver.js';
 export type { Step } from './record-responses.js';
 export type { RecordedLine } from './recordings.js';
 export type { RawClient } from './sockets.js';
-export type { WatchedLog } from './waiting.js';
+export type { WatchedLogger } from './waiting.js';
 export { FROM_LOOPBACK } from './loopback.js';

@@ -35,11 +35,11 @@ export class Watcher extends Wakeup {
   }
 }
 
-/** Result of {@link watchLog}. */
-export type WatchedLog = ReturnType<typeof watchLog>;
+/** Result of {@link watchLogger}. */
+export type WatchedLogger = ReturnType<typeof watchLogger>;
 
 /** Creates a log that tests can wait for. */
-export function watchLog() {
+export function watchLogger() {
   const messages: [message: string, info: Readonly<Record<string, unknown>>][] = [];
   const watcher = new Watcher();
   const write = (info: object, message: string): void => {
@@ -47,7 +47,7 @@ export function watchLog() {
     watcher.wake();
   };
   return {
-    log: { info: write, warn: write, error: write, debug: () => undefined },
+    logger: { info: write, warn: write, error: write, debug: () => undefined },
     /** All messages except those of `debug`, with their data. */
     messages,
     /** Waits until `times` messages match. Resolves to the data of the last one. */

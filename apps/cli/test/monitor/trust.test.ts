@@ -120,7 +120,7 @@ describe('a collector with a token', () => {
       void lines.push(JSON.stringify(info) + message);
     const collector = await startMonitor(
       { port: 0, data: dir.path, token: TOKEN, 'query-tokens': false },
-      { log: { info: log, warn: log, error: log, debug: log } },
+      { logger: { info: log, warn: log, error: log, debug: log } },
     );
     const answers: string[] = [];
     for (const path of ['stream', 'events', 'api/sessions', 'nothing', 'hooks/claude-code']) {

@@ -1,7 +1,7 @@
 import { spawnSync } from 'node:child_process';
 import { mkdir, rm, writeFile } from 'node:fs/promises';
 
-import { buildSession, launch, reservePort, tempDir, watchLog } from '@aepkit/testkit';
+import { buildSession, launch, reservePort, tempDir, watchLogger } from '@aepkit/testkit';
 import { skipUnless } from '@aepkit/testkit/system';
 import { expect, it, onTestFinished } from 'vitest';
 
@@ -34,8 +34,8 @@ it('a lower limit frees a disk that a single file has filled, and keeps the newe
   await first.close();
   await fill();
 
-  const { log, until } = watchLog();
-  const { url } = await start({ data, 'store-mb': 6 }, { log });
+  const { logger, until } = watchLogger();
+  const { url } = await start({ data, 'store-mb': 6 }, { logger });
   await until(/deleted [\d,]+ old Events/);
   const kept = await replay(url);
   expect(kept.length).toBeGreaterThan(500);

@@ -12,7 +12,7 @@ import {
   reservePort,
   type TempDir,
   tempDir,
-  watchLog,
+  watchLogger,
 } from '@aepkit/testkit';
 import { hasPostgres, type PostgresServer, startPostgres } from '@aepkit/testkit/postgres';
 import { needs, skipUnless } from '@aepkit/testkit/system';
@@ -343,8 +343,8 @@ describe(
       onTestFinished(server.connectStandby());
       const standbys = () => server.sql('postgres', 'SELECT count(*) FROM pg_stat_replication');
       await expect.poll(standbys, PATIENT).toMatchObject({ stdout: '1\n' });
-      const { log, messages } = watchLog();
-      await startHere(server.url, { log });
+      const { logger, messages } = watchLogger();
+      await startHere(server.url, { logger });
       expect(JSON.stringify(messages)).toContain('synchronous_standby_names');
     });
 

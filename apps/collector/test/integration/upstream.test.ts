@@ -1,15 +1,15 @@
 import { connect } from '@aepkit/client';
 import type { WireEvent } from '@aepkit/envelope';
 import { startRelay } from '@aepkit/relay';
-import { buildSession, buildWire, tempDir, watchLog } from '@aepkit/testkit';
+import { buildSession, buildWire, tempDir, watchLogger } from '@aepkit/testkit';
 import { expect, it, onTestFinished, vi } from 'vitest';
 
 import { post, start } from '../support.js';
 
 /** Starts a collector, and waits until it reads from its upstream. */
 async function startBelow({ url }: { readonly url: string }, data: string) {
-  const { log, until, messages } = watchLog();
-  const collector = await start({ upstream: [url], data }, { log });
+  const { logger, until, messages } = watchLogger();
+  const collector = await start({ upstream: [url], data }, { logger });
   await until(/^reading from upstream/);
   return { collector, messages };
 }

@@ -6,7 +6,7 @@ import { connect } from '@aepkit/client';
 import type { PositionStore, SavedPosition } from '@aepkit/client/http';
 import { UPSTREAMS } from '@aepkit/endpoint/plugins';
 import type { WireEvent } from '@aepkit/envelope';
-import { buildSession, buildWire, reservePort, tempDir, watchLog } from '@aepkit/testkit';
+import { buildSession, buildWire, reservePort, tempDir, watchLogger } from '@aepkit/testkit';
 import { describe, expect, it, onTestFinished } from 'vitest';
 
 import { startRelay } from '../../src/index.js';
@@ -182,10 +182,10 @@ describe('relay with an upstream', () => {
 
   it('relay starts without its upstream, logs that once, and connects later', async () => {
     const port = await reservePort();
-    const watch = watchLog();
+    const watch = watchLogger();
     const relay = await startRelay(
       { port: 0, upstream: [`http://127.0.0.1:${String(port)}`] },
-      { log: watch.log },
+      { logger: watch.logger },
     );
     await watch.until(/^the upstream is not responding/);
     expect([...relay.service(UPSTREAMS)!().values()]).toEqual(['connecting']);
@@ -201,8 +201,8 @@ describe('relay with an upstream', () => {
 
   it('relay uses the token for its upstream, and never logs it', async () => {
     const top = await startRelay({ port: 0, token: TOKEN });
-    const watch = watchLog();
-    const without = await startRelay({ port: 0, upstream: [top.url] }, { log: watch.log });
+    const watch = watchLogger();
+    const without = await startRelay({ port: 0, upstream: [top.url] }, { logger: watch.logger });
     await watch.until(/^cannot read from this upstream/);
     expect([...without.service(UPSTREAMS)!().values()]).toEqual(['rejected']);
     expect(JSON.stringify(watch.messages)).not.toContain(TOKEN);
@@ -274,10 +274,10 @@ describe('relay with an upstream', () => {
 describe('relays that would form a loop', () => {
   it('relay does not read from itself', async () => {
     const port = await reservePort();
-    const watch = watchLog();
+    const watch = watchLogger();
     const relay = await startRelay(
       { port, upstream: [`http://127.0.0.1:${String(port)}`] },
-      { log: watch.log },
+      { logger: watch.logger },
     );
     expect(await watch.until(/^cannot read from this upstream/)).toMatchObject({
       reason: 'it is this program itself',
@@ -287,7 +287,7 @@ describe('relays that would form a loop', () => {
 
   it('relay does not read from a chain that includes itself, and no Event arrives twice', async () => {
     const port = await reservePort();
-    const last = watchLog();
+    const last = watchLogger();
     const [a, b] = [
       await startRelay({ port }),
       await reading([`http://127.0.0.1:${String(port)}`]),
@@ -297,7 +297,7 @@ describe('relays that would form a loop', () => {
     // finds itself in the chain yet.
     await a.close();
     await b.until(/^lost the connection/);
-    const closing = await startRelay({ port, upstream: [c.relay.url] }, { log: last.log });
+    const closing = await startRelay({ port, upstream: [c.relay.url] }, { logger: last.logger });
     const refused = await Promise.race(
       [last, b, c].map((each) => each.until(/^cannot read from this upstream/)),
     );
@@ -316,12 +316,12 @@ describe('relays that would form a loop', () => {
 
   it.each([2, 3])('relays detect a loop of %s that start at the same time', async (count) => {
     const ports = await Promise.all(Array.from({ length: count }, reservePort));
-    const watches = ports.map(() => watchLog());
+    const watches = ports.map(() => watchLogger());
     const relays = await Promise.all(
       ports.map((port, index) =>
         startRelay(
           { port, upstream: [`http://127.0.0.1:${String(ports[(index + 1) % count])}`] },
-          { log: watches[index]!.log },
+          { logger: watches[index]!.logger },
         ),
       ),
     );
@@ -374,8 +374,8 @@ describe('relay with an unusable upstream', () => {
     ],
   ])('relay logs the reason if the upstream %s', async (_, document, reason) => {
     const { url, server } = await stub(document);
-    const watch = watchLog();
-    const relay = await startRelay({ port: 0, upstream: [url] }, { log: watch.log });
+    const watch = watchLogger();
+    const relay = await startRelay({ port: 0, upstream: [url] }, { logger: watch.logger });
     const said = await watch.until(/^cannot read from this upstream/);
     expect(said).toMatchObject({
       upstream: `${url}/`,

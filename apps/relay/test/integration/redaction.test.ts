@@ -1,6 +1,6 @@
 import { writeFile } from 'node:fs/promises';
 
-import { buildWire, tempDir, watchLog } from '@aepkit/testkit';
+import { buildWire, tempDir, watchLogger } from '@aepkit/testkit';
 import { expect, it, onTestFinished, vi } from 'vitest';
 
 import { type RelaySettings, startRelay } from '../../src/index.js';
@@ -9,9 +9,9 @@ import { post, stream } from '../support.js';
 const TOKEN = 'acme_4f9a8b7c6d5e4f3a2b1c';
 
 async function start(given: RelaySettings) {
-  const { log, ...watched } = watchLog();
+  const { logger, ...watched } = watchLogger();
   const settings = { port: 0, 'local-read': 'full' as const, ...given };
-  const relay = await startRelay(settings, { log });
+  const relay = await startRelay(settings, { logger });
   onTestFinished(() => relay.close());
 
   /** Sends a command at the level `full`, and returns what a reader of `redacted` gets. */

@@ -45,11 +45,11 @@ export interface FollowLogsOptions extends ReadLinesOptions {
   /** If set, starts this many Events from the end. */
   readonly last?: number | undefined;
   /**
-   * Ends after the existing Events, instead of waiting for more.
+   * Set to `false` to end after the existing Events, instead of waiting for more.
    *
-   * @defaultValue false
+   * @defaultValue true
    */
-  readonly once?: boolean;
+  readonly live?: boolean;
   /** Filters the Events. Only matching ones count toward `last`. */
   readonly matches?: (event: WireEvent) => boolean;
   /** Lets the next call resume where this one stopped. */
@@ -125,9 +125,9 @@ class LogsFollower {
 
   async *readPath(): AsyncGenerator<WireEvent> {
     const path = this.#root;
-    const { last, once = false } = this.#options;
+    const { last, live = true } = this.#options;
     const stats = await stat(path).catch(() => undefined);
-    if (stats === undefined && once) {
+    if (stats === undefined && !live) {
       throw new JsonlLogsError('missing', `${path} does not exist`, { path });
     }
 
@@ -136,17 +136,17 @@ class LogsFollower {
     // `takeLast` advances the cursor to the end of each log, so the second `yield*` doesn't repeat
     // any Events.
     if (last !== undefined && stats !== undefined) {
-      const existing = isFolder ? this.#readChangedLogs() : this.#readLog(path, { once: true });
+      const existing = isFolder ? this.#readChangedLogs() : this.#readLog(path, { live: false });
       yield* await takeLast(existing, last, { byTime: isFolder });
     }
-    yield* isFolder ? this.#followFolder() : this.#readLog(path, { once });
+    yield* isFolder ? this.#followFolder() : this.#readLog(path, { live });
   }
 
   async *#followFolder(): AsyncGenerator<WireEvent> {
-    const { once = false, signal } = this.#options;
+    const { live = true, signal } = this.#options;
     for (;;) {
       yield* this.#readChangedLogs();
-      if (once) return;
+      if (!live) return;
 
       await delay(
         systemTimers,
@@ -168,7 +168,7 @@ class LogsFollower {
       const listSiblings: ListSiblings = async (file) =>
         hasOnlyGrown(stats, await statFile(path)) ? await index.findSiblings(file) : undefined;
       try {
-        yield* this.#readLog(path, { once: true, listSiblings });
+        yield* this.#readLog(path, { live: false, listSiblings });
       } catch (error) {
         if (!(error instanceof JsonlFollowError)) throw error;
         this.#options.onNote?.(path, { type: 'unreadable', error });
@@ -223,15 +223,15 @@ class LogsFollower {
     }
   }
 
-  /** Yields the Events of one log. With `once`, it stops at the end of the file. */
+  /** Yields the Events of one log. With `live: false`, it stops at the end of the file. */
   #readLog(
     path: string,
-    { once, listSiblings }: { readonly once: boolean; readonly listSiblings?: ListSiblings },
+    { live, listSiblings }: { readonly live: boolean; readonly listSiblings?: ListSiblings },
   ): AsyncGenerator<WireEvent> {
     const { signal, maxLineBytes } = this.#options;
     const log = relative(this.#base, path);
     const from = this.#cursor.positions.get(log) ?? this.#start;
-    const options = defined({ from, once, watch: !once, signal, maxLineBytes });
+    const options = defined({ from, live, watch: live, signal, maxLineBytes });
     const follower = followJsonl(path, { ...options, listSiblings });
     return this.#selectEvents(path, this.#cursor.track(log, follower));
   }

@@ -26,7 +26,7 @@ it('the position in a log is saved only after its line was shown, whatever the n
 
   for await (const item of cursor.track(
     '__proto__',
-    followJsonl(dir.file('log'), { once: true }),
+    followJsonl(dir.file('log'), { live: false }),
   )) {
     if (item.type === 'bad') expect(await savedOffset()).toBeLessThan(item.end);
   }

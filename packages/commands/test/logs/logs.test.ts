@@ -16,7 +16,7 @@ const event = (id: string, session: string, second: number) =>
 const EVENTS = [event('a1', 'a', 1), event('b2', 'b', 2), event('a3', 'a', 3)];
 
 const readIds = (root: string, options: FollowLogsOptions = {}) =>
-  Array.fromAsync(followLogs(root, { once: true, ...options }), (wire) => wire.event.id);
+  Array.fromAsync(followLogs(root, { live: false, ...options }), (wire) => wire.event.id);
 
 it('followLogs reads the folder that writeLogs has written, or its last Events by time', async () => {
   await using dir = await tempDir();

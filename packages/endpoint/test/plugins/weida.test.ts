@@ -2,7 +2,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { weidaPlugin } from '@aepkit/binding-weida/plugin';
-import { buildWire, watchLog } from '@aepkit/testkit';
+import { buildWire, watchLogger } from '@aepkit/testkit';
 import { describeQuic } from '@aepkit/testkit/quic';
 import { connect, createIdentity } from '@aepkit/weida';
 import { expect, it, onTestFinished } from 'vitest';
@@ -11,8 +11,11 @@ import { startPlugins } from '../../src/testing.js';
 
 it('a bad message gets a final reply and a warning, and the next one is stored', async () => {
   const address = 'weida+inproc://plugin';
-  const { log, messages } = watchLog();
-  await using endpoint = await startPlugins([weidaPlugin], { settings: { weida: [address] }, log });
+  const { logger, messages } = watchLogger();
+  await using endpoint = await startPlugins([weidaPlugin], {
+    settings: { weida: [address] },
+    logger,
+  });
   const peer = connect(address, { shutdownTimeoutMs: 1 });
   onTestFinished(() => peer.close());
   const send = async (text: string) => await (await peer.request('/events', text)).json();
@@ -26,9 +29,9 @@ it('a bad message gets a final reply and a warning, and the next one is stored',
 
 describeQuic('weida over QUIC', () => {
   it('a key that has expired fails in the handshake, and is logged by name', async () => {
-    const { log, messages } = watchLog();
+    const { logger, messages } = watchLogger();
     const settings = { weida: ['weida://127.0.0.1:0'] };
-    await using endpoint = await startPlugins([weidaPlugin], { settings, log });
+    await using endpoint = await startPlugins([weidaPlugin], { settings, logger });
     const identity = createIdentity();
     const line = `far emit key:${identity.fingerprint} expires=2020-01-01T00:00:00Z\n`;
     writeFileSync(join(endpoint.data, 'tokens'), line, { mode: 0o600 });
@@ -44,9 +47,9 @@ describeQuic('weida over QUIC', () => {
   });
 
   it('dropped pushes are all counted, and get one warning', async () => {
-    const { log, messages } = watchLog();
+    const { logger, messages } = watchLogger();
     const settings = { weida: ['weida://127.0.0.1:0'] };
-    await using endpoint = await startPlugins([weidaPlugin], { settings, log });
+    await using endpoint = await startPlugins([weidaPlugin], { settings, logger });
     const identity = createIdentity();
     const line = `far emit key:${identity.fingerprint}\n`;
     writeFileSync(join(endpoint.data, 'tokens'), line, { mode: 0o600 });

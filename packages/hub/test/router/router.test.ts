@@ -259,13 +259,13 @@ describe('a command', () => {
 
   it('router answers no-route if the connection of the target accepts no more, and does not remember the command', async () => {
     const a = peer();
-    const onRejection = vi.fn();
-    const router = await routerWith({ onRejection }, a);
+    const onRejected = vi.fn();
+    const router = await routerWith({ onRejected }, a);
     claim(router, a);
     a.behave = 'full';
     const command = commandOf();
     expect(await router.route(command, sender)).toMatchObject({ code: 'no-route' });
-    expect(onRejection).toHaveBeenCalledOnce();
+    expect(onRejected).toHaveBeenCalledOnce();
     router.seen(a, end());
     a.behave = 'take';
     expect(await router.route(command, sender)).toMatchObject({ code: 'no-route' });
@@ -453,7 +453,7 @@ describe('refusals', () => {
   it('router reports rejected commands with their sender [C-063]', async () => {
     const told: RejectedCommand[] = [];
     const a = peer();
-    const router = await routerWith({ onRejection: (refusal) => told.push(refusal) }, a);
+    const router = await routerWith({ onRejected: (refusal) => told.push(refusal) }, a);
     const command = commandOf();
     const answer = await router.route(command, sender);
     claim(router, a);

@@ -19,7 +19,7 @@ afterAll(() => nats.remove());
 /** Puts a hub in front of the log, with one connection. */
 function connect(log: NatsLog, name: string) {
   const router = log.shared.createRouter();
-  const hub = createHub({ log, commands: router });
+  const hub = createHub({ events: log, commands: router });
   const principal = { name, scopes: new Set(['emit', 'control'] as const), authenticated: true };
   const received: string[] = [];
   const peer: PeerConnection = {

@@ -38,7 +38,7 @@ class CountingSink implements Sink {
 
 it('a consumer moves from replay to live Events without a gap or a duplicate during writes [B-215]', async () => {
   await using store = await testStore({ buffer: 500 });
-  const hub = createHub({ log: store.history, id: 'test' });
+  const hub = createHub({ events: store.history, id: 'test' });
   const BATCHES = 200;
   const sinks: { sink: CountingSink; behind: number }[] = [];
   const answers: Promise<unknown>[] = [];
@@ -77,7 +77,7 @@ it('a consumer moves from replay to live Events without a gap or a duplicate dur
 
 it('hub delivers no Event of a failed commit, and reports unavailable', async () => {
   await using store = await testStore({ maxBytes: 2 * 1024 ** 2 });
-  const hub = createHub({ log: store.history, id: 'test' });
+  const hub = createHub({ events: store.history, id: 'test' });
   const sink = new CountingSink();
   hub.connect({ sink, principal }).subscribe({ id: 's' });
   await hub.ingest([at(0)], POST);

@@ -24,7 +24,7 @@ export interface QueueOptions {
    *
    * @defaultValue 8 MiB
    */
-  readonly queueBytes?: number | undefined;
+  readonly maxQueuedBytes?: number | undefined;
   /**
    * Delay before a released or abandoned message is redelivered, in milliseconds.
    *
@@ -39,7 +39,7 @@ export interface QueueOptions {
   readonly maxAttempts?: number | undefined;
   /**
    * Path of another queue on this broker for messages that reach `maxAttempts`. They keep counting
-   * against this queue's `queueBytes` until they're processed there.
+   * against this queue's `maxQueuedBytes` until they're processed there.
    */
   readonly deadLetters?: string | undefined;
 }
@@ -87,7 +87,7 @@ export interface QueueStats {
   readonly waiting: number;
   /** Messages delivered to a consumer but not yet settled. */
   readonly unsettled: number;
-  /** How much of `queueBytes` is in use. */
+  /** How much of `maxQueuedBytes` is in use. */
   readonly bytes: number;
 }
 
@@ -112,7 +112,7 @@ interface Entry {
 /** A report has at most 16 levels, and we need one of them for Processed. */
 const MAX_RELAYED_LEVELS = 15;
 
-const NO_SPACE = 'the queue has no space for this message. Try later, or raise queueBytes';
+const NO_SPACE = 'the queue has no space for this message. Try later, or raise maxQueuedBytes';
 
 /**
  * Delivers each message to one consumer, and keeps it until it's reported Processed (weida §6.6).
@@ -139,12 +139,12 @@ class Queue implements Endpoint {
     options: QueueOptions,
     findQueue: (path: string) => Queue | undefined,
   ) {
-    const { queueBytes = DEFAULT_QUEUE_BYTES, deadLetters } = options;
+    const { maxQueuedBytes = DEFAULT_QUEUE_BYTES, deadLetters } = options;
     const { redeliveryDelayMs = DEFAULT_REDELIVERY_DELAY_MS, maxAttempts = Infinity } = options;
     this.#endpoints = endpoints;
     this.#path = path;
-    this.#budget = new ByteBudget(checkLimit('queueBytes', queueBytes));
-    this.#uploadBudget = new ByteBudget(queueBytes);
+    this.#budget = new ByteBudget(checkLimit('maxQueuedBytes', maxQueuedBytes));
+    this.#uploadBudget = new ByteBudget(maxQueuedBytes);
     this.#redeliveryDelayMs = checkInteger('redeliveryDelayMs', redeliveryDelayMs, 0, MAX_TIMER_MS);
     this.#maxAttempts = checkLimit('maxAttempts', maxAttempts);
     this.#getDeadLetterQueue = () =>

@@ -211,7 +211,7 @@ describeQuic('connections of weida over QUIC', () => {
     const { server, port } = await pair('quic');
     server.pull('/j');
     server.publisher('/p');
-    new Broker(server, { '/q': { queueBytes: 1 } });
+    new Broker(server, { '/q': { maxQueuedBytes: 1 } });
     const { open } = await rawQuic(port);
     open('uni', plain(hello()));
     for (const [kind, path, stopCode, errorCode] of [

@@ -22,7 +22,7 @@ export interface Limits {
   /** How long files keep an Event. */
   readonly hours: number;
   /** What the hub queues for the consumer. */
-  readonly queueBytes: number;
+  readonly maxQueuedBytes: number;
 }
 
 export interface ConsumerOptions {
@@ -149,7 +149,7 @@ export function scenarios(storeFaults: readonly StepName[]): fc.Arbitrary<Scenar
         depth: fc.constantFrom(AMPLE, 5, 3),
         room: fc.constantFrom(AMPLE, AMPLE, 4, 2),
         hours: fc.constantFrom(AMPLE, 8),
-        queueBytes: fc.constantFrom(1_000_000, 1500),
+        maxQueuedBytes: fc.constantFrom(1_000_000, 1500),
       }),
       consumer: fc.record({
         resumesBy: fc.constantFrom('cursor', 'cursor', 'cursor', 'positions'),

@@ -431,10 +431,10 @@ class World implements Steps, AsyncDisposable {
   async #open(index: number): Promise<void> {
     const log = await this.#store.open();
     const hub = createHub({
-      log: this.#timeline.watch(log),
-      queueBytes: this.#scenario.limits.queueBytes,
+      events: this.#timeline.watch(log),
+      maxQueuedBytes: this.#scenario.limits.maxQueuedBytes,
       replayWriteBytes: 1,
-      shutdownMs: 0,
+      shutdownTimeoutMs: 0,
     });
     this.#replicas[index % this.#store.replicas] = { log, hub };
   }

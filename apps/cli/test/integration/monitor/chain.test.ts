@@ -1,5 +1,5 @@
 import { startMonitor } from '@aepkit/monitor-plugins/monitor';
-import { buildSession, buildWire, tempDir, watchLog } from '@aepkit/testkit';
+import { buildSession, buildWire, tempDir, watchLogger } from '@aepkit/testkit';
 import { expect, it } from 'vitest';
 
 import { ndjson, post, readLive, readReplay } from '../../monitor/support.js';
@@ -16,10 +16,10 @@ it('a collector stores the Events of another one byte for byte, and gets none tw
   await post(near.url, ndjson(events.slice(0, 3)));
 
   const far = async () => {
-    const { log, until } = watchLog();
+    const { logger, until } = watchLogger();
     const collector = await startMonitor(
       { port: 0, data: second.path, spool: 'off', upstream: [near.url] },
-      { log },
+      { logger },
     );
     await until(/^reading from upstream/);
     return collector;

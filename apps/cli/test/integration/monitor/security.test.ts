@@ -53,7 +53,7 @@ await writeFile(home.file('page/index.html'), '<html></html>', { mode: 0o600 });
 const logged = vi.fn();
 const collector = await startMonitor(
   { port: 0, data: home.file('data'), capture: 'full', 'max-body-bytes': 100_000 },
-  { log: { debug: logged, info: logged, warn: logged, error: logged }, page: home.file('page') },
+  { logger: { debug: logged, info: logged, warn: logged, error: logged }, page: home.file('page') },
 );
 const key = (await proveOwner(ownerTokenFile(collector.data)))?.token ?? '';
 const owner = { authorization: `Bearer ${key}` };

@@ -1,6 +1,6 @@
 import { toStranger } from '@aepkit/access/internal/principal';
 import { type RedactionValues, redactorOptions } from '@aepkit/config/internal/redaction';
-import { definePlugin, defineService, type Log } from '@aepkit/plugin';
+import { definePlugin, defineService, type Logger } from '@aepkit/plugin';
 import { createRedactor, type Redactor, SessionSecrets } from '@aepkit/redaction';
 
 import { Pipeline } from './pipeline.js';
@@ -33,7 +33,7 @@ export const redactPlugin = definePlugin({
     createRedactor(redactorOptions(values));
   },
   setup(host, values) {
-    const { hub, log } = host;
+    const { hub, logger } = host;
     const { 'redact-at': at, 'max-event-bytes': maxBytes } = values;
     const listeners: Parameters<Redaction['onChange']>[0][] = [];
     let currentValues = pickRedactionValues(values);
@@ -58,7 +58,7 @@ export const redactPlugin = definePlugin({
       isAtIngest: at === 'ingest',
       secrets,
       readOptions: () => options,
-      onError: (error) => log.error({ err: error }, 'the redaction thread failed'),
+      onError: (error) => logger.error({ err: error }, 'the redaction thread failed'),
     });
     if (at !== 'off') {
       hub.redactWith({ at, redact: (events, caller) => pipeline.redact(events, caller) });
@@ -66,9 +66,9 @@ export const redactPlugin = definePlugin({
 
     return {
       start() {
-        warnAboutUnsetVariables(currentValues, log);
+        warnAboutUnsetVariables(currentValues, logger);
         if (at === 'off' && listeners.length === 0 && hasCustomSecrets(currentValues)) {
-          log.warn({}, 'your redact-* settings have no effect while redact-at is off');
+          logger.warn({}, 'your redact-* settings have no effect while redact-at is off');
         }
       },
       describe: () => (at === 'off' ? undefined : `redacting at ${at}`),
@@ -101,10 +101,13 @@ function hasCustomSecrets(values: RedactionValues): boolean {
   return values['redact-file'] !== undefined || lists.some(({ length }) => length > 0);
 }
 
-function warnAboutUnsetVariables({ 'redact-env': variables }: RedactionValues, log: Log): void {
+function warnAboutUnsetVariables(
+  { 'redact-env': variables }: RedactionValues,
+  logger: Logger,
+): void {
   for (const variable of variables) {
     if ((process.env[variable] ?? '') !== '') continue;
-    log.warn(
+    logger.warn(
       { variable },
       'redact-env names a variable that is not set, so its value cannot be removed from content',
     );

@@ -60,13 +60,13 @@ export class Streams {
   }
 
   #create(view: LogView): SharedStream {
-    const { store, log } = this.#host;
+    const { store, logger } = this.#host;
     const readers = new Set<Reader>();
     const disconnect = (): void => {
       for (const reader of [...readers]) reader.onFailure();
     };
     const onError = (error: unknown): void => {
-      if (readers.size > 0) log.error({ err: error }, 'a consumer could not be served');
+      if (readers.size > 0) logger.error({ err: error }, 'a consumer could not be served');
       disconnect();
     };
     // The protocol can only report a gap by rejecting a cursor, so make the consumers resume.

@@ -21,7 +21,7 @@ export const upstreamPlugin = definePlugin({
     await loadUpstreams(values);
   },
   async setup(host, values) {
-    const { hub, log, ignored, store } = host;
+    const { hub, logger, ignored, store } = host;
     const upstreams = await loadUpstreams(values);
     const chain = new LocalChain(host.id);
     let links: readonly Link[] = [];
@@ -38,7 +38,7 @@ export const upstreamPlugin = definePlugin({
     return {
       ready() {
         const asOwner = values['upstream-as-owner'];
-        const shared = { asOwner, chain, hub, log, ignored, events: store.events };
+        const shared = { asOwner, chain, hub, logger, ignored, events: store.events };
         links = upstreams.map((upstream) => new Link({ ...shared, upstream }));
       },
       describe() {

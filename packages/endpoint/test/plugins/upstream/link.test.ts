@@ -4,7 +4,7 @@ import type { ResumeItem } from '@aepkit/client/resume';
 import type { WireEvent } from '@aepkit/envelope';
 import { type EventLog, HubError, memoryLog } from '@aepkit/hub';
 import { ReplayBuffer } from '@aepkit/replay-buffer';
-import { buildSession, buildWire, loneSharing, tick, watchLog } from '@aepkit/testkit';
+import { buildSession, buildWire, loneSharing, tick, watchLogger } from '@aepkit/testkit';
 import { withResolvers } from '@aepkit/utils';
 import { afterEach, expect, it, onTestFinished, vi } from 'vitest';
 
@@ -36,7 +36,7 @@ async function openLink(events: EventLog = memoryLog()) {
   });
   const progress = () => open.mock.lastCall![1].positions;
   upstreamReadsFrom('other');
-  const watch = watchLog();
+  const watch = watchLogger();
   const chain = new LocalChain('me');
   const hub = { ingest: vi.fn(), missed: vi.fn() };
   const ignored = { add: vi.fn() };
@@ -45,7 +45,7 @@ async function openLink(events: EventLog = memoryLog()) {
     hub,
     chain,
     events,
-    log: watch.log,
+    logger: watch.logger,
     ignored,
   });
   onTestFinished(() => link.close().finally(() => vi.useRealTimers()));

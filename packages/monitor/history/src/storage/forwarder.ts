@@ -1,6 +1,6 @@
 // Sends a history to another program.
 import type { WireEvent } from '@aepkit/envelope';
-import type { Log } from '@aepkit/plugin';
+import type { Logger } from '@aepkit/plugin';
 import { delay, own, systemTimers, Wakeup, within } from '@aepkit/utils';
 import { backoffMs } from '@aepkit/utils/http';
 import { Slices } from '@aepkit/utils/slices';
@@ -45,7 +45,7 @@ export interface Destination {
 
 export interface ForwarderDeps {
   readonly history: Pick<History, 'events' | 'offset' | 'onCommit'>;
-  readonly log: Log;
+  readonly logger: Logger;
   readonly destination: Destination;
   /** Stops the forwarder. Pass it to the destination's requests too. */
   readonly signal: AbortSignal;
@@ -148,9 +148,9 @@ export class Forwarder {
   }
 
   #recordSuccess(): void {
-    const { log, destination } = this.#deps;
+    const { logger, destination } = this.#deps;
     if (this.#error !== null) {
-      log.info({ url: destination.url }, `${destination.name} has recovered`);
+      logger.info({ url: destination.url }, `${destination.name} has recovered`);
     }
     this.#error = null;
     this.#failures = 0;
@@ -160,11 +160,11 @@ export class Forwarder {
    * Returns the retry delay in milliseconds, with jitter so that senders don't retry in lockstep.
    */
   #recordFailure(error: unknown): number {
-    const { log, destination, signal } = this.#deps;
+    const { logger, destination, signal } = this.#deps;
     const reason = describeSendError(error);
     if (reason !== this.#error && !signal.aborted) {
       const message = `${destination.name} cannot send. Events are queued in the history`;
-      log.warn({ url: destination.url, reason }, message);
+      logger.warn({ url: destination.url, reason }, message);
     }
     this.#error = reason;
 

@@ -6,7 +6,7 @@ import { type Principal, senderOf } from '@aepkit/access';
 import { followLogs, isLogPositions, type LogNote, type LogPositions } from '@aepkit/commands/logs';
 import type { Hub } from '@aepkit/hub';
 import { IngestQueue } from '@aepkit/hub/internal';
-import type { Ignored, IgnoredInput, Log, State, StateDefinition } from '@aepkit/plugin';
+import type { Ignored, IgnoredInput, Logger, State, StateDefinition } from '@aepkit/plugin';
 import { delay, errorMessage, own, systemTimers } from '@aepkit/utils';
 import { errorCode } from '@aepkit/utils/files';
 
@@ -43,7 +43,7 @@ export interface FollowerOptions {
   readonly folder: string;
   readonly positions: State<SavedPositions>;
   readonly hub: Pick<Hub, 'ingest'>;
-  readonly log: Log;
+  readonly logger: Logger;
   readonly ignored: Ignored;
   readonly maxLineBytes: number;
 }
@@ -153,6 +153,6 @@ export class Follower {
     const kind = `${message} ${code}`;
     if (performance.now() - (this.#warnedAt.get(kind) ?? -Infinity) < WARNING_MS) return;
     this.#warnedAt.set(kind, performance.now());
-    this.#options.log.warn({ folder: this.#options.folder, code, ...info }, message);
+    this.#options.logger.warn({ folder: this.#options.folder, code, ...info }, message);
   }
 }

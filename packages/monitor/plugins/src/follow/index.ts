@@ -17,13 +17,13 @@ export const followPlugin = definePlugin({
   },
   doctor: (values) => checkFolders(resolveFolders(values.follow)),
   async setup(host, values) {
-    const { hub, log, ignored } = host;
+    const { hub, logger, ignored } = host;
     const folders = resolveFolders(values.follow);
     const maxLineBytes = values['max-event-bytes'];
     const followers = await Promise.all(
       folders.map(async (folder) => {
         const positions = await host.state.open(positionsOf(folder));
-        return new Follower({ folder, positions, hub, log, ignored, maxLineBytes });
+        return new Follower({ folder, positions, hub, logger, ignored, maxLineBytes });
       }),
     );
     if (followers.length === 0) return undefined;

@@ -79,10 +79,10 @@ async function wireSessions(
   ingest: Ingest,
   markArmed: SessionsDeps['markArmed'],
 ) {
-  const { id: instance, hub, state, log } = host;
+  const { id: instance, hub, state, logger } = host;
   const { adapters, hookIngest, largeCalls, flushSpools } = ingest;
-  const sessions = new Sessions({ hub, hookIngest, history, instance, markArmed, log });
-  const moves = new Moves({ sessions, history, log });
+  const sessions = new Sessions({ hub, hookIngest, history, instance, markArmed, logger });
+  const moves = new Moves({ sessions, history, logger });
   const deps: TrackersDeps = {
     sessions,
     agents,
@@ -90,7 +90,7 @@ async function wireSessions(
     hookIngest,
     history,
     state,
-    log,
+    logger,
     createAdapter: (agent) => adapters.createForTranscript(agent),
     readStep: (step, adapter, options) =>
       largeCalls.readStep(step, { adapter, options, caller: HOOKS }),
@@ -124,9 +124,9 @@ function wireApprovals(
   { adapters, hookIngest }: Ingest,
   { sessions, reconciler }: Awaited<ReturnType<typeof wireSessions>>,
 ) {
-  const { id: instance, ignored, log } = host;
+  const { id: instance, ignored, logger } = host;
   const times = approvalTimes(adapters.config.values.hold, [...AGENTS.keys()]);
-  const approvals = new Approvals({ sessions, hookIngest, history, times, instance, log });
+  const approvals = new Approvals({ sessions, hookIngest, history, times, instance, logger });
   const deps = {
     agents,
     adapters: adapters.byAgent,
@@ -134,7 +134,7 @@ function wireApprovals(
     hookIngest,
     reconciler,
     ignored,
-    log,
+    logger,
   };
   const serverPrompts = sessions.addPart({ create: (session) => new ServerPrompts(session, deps) });
   return { approvals, serverPrompts };

@@ -121,11 +121,11 @@ function createUpgradePlugin(hookCommand: string): Plugin {
   return definePlugin({
     name: 'hook-upgrade',
     needs: { data: DATA_FOLDER },
-    setup: ({ log }, _values, { data }) => ({
+    setup: ({ logger }, _values, { data }) => ({
       async start(url) {
         for (const folder of hookFolders(data, url)) {
           await writeHookFolder(folder, hookCommand).catch((error: unknown) => {
-            log.warn({ err: error }, 'cannot renew the hook command');
+            logger.warn({ err: error }, 'cannot renew the hook command');
           });
         }
       },

@@ -1,7 +1,7 @@
 import { hash } from 'node:crypto';
 
 import { createSecret } from '@aepkit/access/internal';
-import { type Log, RouteError } from '@aepkit/plugin';
+import { type Logger, RouteError } from '@aepkit/plugin';
 import { backgroundTimers, delay } from '@aepkit/utils';
 import { bearer, resolveBelow } from '@aepkit/utils/http';
 
@@ -20,7 +20,7 @@ const OVERLAP_CHARS = 100;
 
 interface ButtonDeps {
   readonly sent: SentLog;
-  readonly log: Log;
+  readonly logger: Logger;
   readonly onPress: (action: ButtonAction) => Promise<void>;
 }
 
@@ -108,7 +108,7 @@ export class Buttons {
         AbortSignal.any([this.#signal, timeout]),
       ).catch(() => timeout.aborted || this.#signal.aborted);
       if (!wasConnected && !hasFailed) {
-        this.#deps.log.warn(
+        this.#deps.logger.warn(
           {},
           'cannot read answers from ntfy. Check the network, and that notify-ntfy-token may read the topic that ends in -answers',
         );

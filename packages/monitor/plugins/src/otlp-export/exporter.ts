@@ -3,7 +3,7 @@ import { captureOf, timeMs, type WireEvent } from '@aepkit/envelope';
 import type { History, StoredEvent } from '@aepkit/history';
 import { Forwarder, type Outgoing, sentCheckpoint } from '@aepkit/history/storage/forwarder';
 import type { OtlpExportState } from '@aepkit/model/api';
-import type { Log } from '@aepkit/plugin';
+import type { Logger } from '@aepkit/plugin';
 import { gate } from '@aepkit/taxonomy';
 import { CLAIM_TYPE } from '@aepkit/taxonomy/internal';
 
@@ -18,7 +18,7 @@ const BATCH = { maxEvents: 1000, maxChars: 1_048_576 };
 interface ExporterDeps {
   readonly settings: ExportSettings;
   readonly history: History;
-  readonly log: Log;
+  readonly logger: Logger;
 }
 
 /**
@@ -39,9 +39,9 @@ export class Exporter {
   #hasWarnedAboutFullCapture = false;
 
   constructor(deps: ExporterDeps) {
-    const { settings, history, log } = deps;
+    const { settings, history, logger } = deps;
     this.#deps = deps;
-    this.#client = new OtlpClient(settings, log, this.#closing.signal);
+    this.#client = new OtlpClient(settings, logger, this.#closing.signal);
     this.#spans = new SpanFinder(history, settings.capture);
     this.#checkpoint = sentCheckpoint(settings.url);
     this.#firstOffset = history.offset();
@@ -73,12 +73,12 @@ export class Exporter {
   }
 
   start(): void {
-    const { history, log, settings } = this.#deps;
+    const { history, logger, settings } = this.#deps;
     const { signal, url, capture } = settings;
-    log.info({ url, capture }, `exporting ${signal} over OTLP`);
+    logger.info({ url, capture }, `exporting ${signal} over OTLP`);
     this.#forwarder = new Forwarder({
       history,
-      log,
+      logger,
       signal: this.#closing.signal,
       destination: {
         name: 'the OTLP export',
@@ -125,7 +125,7 @@ export class Exporter {
   #warnAboutFullCapture(): void {
     if (this.#hasWarnedAboutFullCapture) return;
     this.#hasWarnedAboutFullCapture = true;
-    this.#deps.log.warn(
+    this.#deps.logger.warn(
       { url: this.#deps.settings.url },
       'otlp-capture is redacted, so Events that are stored in full are exported without their text',
     );

@@ -23,7 +23,7 @@ export const otlpExportPlugin = definePlugin({
     for (const exportSettings of await loadExports(values)) {
       // Loaded lazily, because few collectors export and protobufjs is slow to load.
       const { Exporter } = await import('./exporter.js');
-      const exporter = new Exporter({ settings: exportSettings, history, log: host.log });
+      const exporter = new Exporter({ settings: exportSettings, history, logger: host.logger });
       retention?.keepAfter(() => exporter.readOffset());
       exporters.push(exporter);
     }

@@ -1,4 +1,4 @@
-import type { Log } from '@aepkit/plugin';
+import type { Logger } from '@aepkit/plugin';
 import { CodedError, LineBuffer, systemTimers, withDeadline } from '@aepkit/utils';
 import { parseRetryAfter } from '@aepkit/utils/http';
 
@@ -57,13 +57,13 @@ export class OtlpClient {
   sent = 0;
   rejected = 0;
   readonly #settings: ExportSettings;
-  readonly #log: Log;
+  readonly #logger: Logger;
   readonly #closing: AbortSignal;
   #lastReason: string | undefined;
 
-  constructor(settings: ExportSettings, log: Log, closing: AbortSignal) {
+  constructor(settings: ExportSettings, logger: Logger, closing: AbortSignal) {
     this.#settings = settings;
-    this.#log = log;
+    this.#logger = logger;
     this.#closing = closing;
   }
 
@@ -114,7 +114,7 @@ export class OtlpClient {
     if ((rejected === 0 && reason === '') || reason === this.#lastReason) return;
     this.#lastReason = reason;
     const info = { url: this.#settings.url, status, rejected, reason };
-    this.#log.warn(info, 'the OTLP receiver rejected items or returned a warning');
+    this.#logger.warn(info, 'the OTLP receiver rejected items or returned a warning');
   }
 
   #post(body: Uint8Array): Promise<ExportResult> {

@@ -32,14 +32,14 @@ export class OpenTraces {
   lostSteps = 0;
   readonly #buffer = new TraceBuffer<Principal>(senderOf);
   readonly #steps: TraceSteps;
-  readonly #host: Pick<Host, 'log' | 'ignored'>;
+  readonly #host: Pick<Host, 'logger' | 'ignored'>;
   readonly #reportedTurns = new BoundedMap<true>(MAX_REPORTED_TURNS);
   readonly #closing = new AbortController();
   readonly #pollLoop: Promise<void>;
   #failedAt = -Infinity;
   #warnedAt = -Infinity;
 
-  constructor(steps: TraceSteps, host: Pick<Host, 'log' | 'ignored'>) {
+  constructor(steps: TraceSteps, host: Pick<Host, 'logger' | 'ignored'>) {
     this.#steps = steps;
     this.#host = host;
     this.#pollLoop = this.#poll();
@@ -147,7 +147,7 @@ export class OpenTraces {
   #warn({ agent }: TraceTurn, error: unknown): void {
     if (performance.now() - this.#warnedAt < WARN_EVERY_MS) return;
     this.#warnedAt = performance.now();
-    this.#host.log.warn({ agent, err: error }, 'failed to store part of a trace');
+    this.#host.logger.warn({ agent, err: error }, 'failed to store part of a trace');
   }
 }
 

@@ -43,7 +43,7 @@ const OWN_SPAN: Explanation = { reason: 'ignored: exported by aepkit itself' };
 
 interface ReceiverDeps {
   readonly steps: TraceSteps;
-  readonly host: Pick<Host, 'log' | 'ignored'>;
+  readonly host: Pick<Host, 'logger' | 'ignored'>;
   readonly maxBodyBytes: number;
 }
 

@@ -19,7 +19,7 @@ export const uplinkPlugin = definePlugin({
   async check(values) {
     await loadUplink(values);
   },
-  async setup({ id, hub, log }, values, { api, history, retention }) {
+  async setup({ id, hub, logger }, values, { api, history, retention }) {
     const uplink = await loadUplink(values);
     let uploader: UplinkUploader | undefined;
     let decisions: RemoteDecisions | undefined;
@@ -36,16 +36,17 @@ export const uplinkPlugin = definePlugin({
     const requests = (await remote?.readSentRequests(history, uplink)) ?? [];
     return {
       ready() {
-        if (remote !== undefined) decisions = new remote.RemoteDecisions(uplink, { id, hub, log });
+        if (remote !== undefined)
+          decisions = new remote.RemoteDecisions(uplink, { id, hub, logger });
         decisions?.sent(requests);
         uploader = new UplinkUploader({
           settings: uplink,
           id,
           history,
-          log,
+          logger,
           onSent: (events) => decisions?.sent(events),
         });
-        log.info(
+        logger.info(
           { uplink: uplink.url, capture: uplink.capture },
           'this monitor sends its history to another one',
         );

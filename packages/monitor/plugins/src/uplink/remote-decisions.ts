@@ -64,10 +64,10 @@ export async function readSentRequests(
 export class RemoteDecisions {
   /** Open requests that the central collector has stored and may answer, by {@link toKey}. */
   readonly #openRequests = new BoundedMap<WireEvent>(MAX_OPEN_REQUESTS);
-  readonly #host: Pick<Host, 'hub' | 'log'>;
+  readonly #host: Pick<Host, 'hub' | 'logger'>;
   readonly #socket: SocketClient;
 
-  constructor({ url, token }: UplinkSettings, host: Pick<Host, 'id' | 'hub' | 'log'>) {
+  constructor({ url, token }: UplinkSettings, host: Pick<Host, 'id' | 'hub' | 'logger'>) {
     this.#host = host;
     let wasRejected = false;
     this.#socket = connect(url, {
@@ -86,7 +86,7 @@ export class RemoteDecisions {
           status.status !== undefined &&
           !isTemporaryStatus(status.status);
         if (isRejected && !wasRejected) {
-          host.log.warn(
+          host.logger.warn(
             { uplink: url },
             'the central monitor rejects the WebSocket for answers. Check the token, and that its proxy passes WebSockets on',
           );
@@ -133,7 +133,7 @@ export class RemoteDecisions {
         connection: PEER,
       });
     } catch (error) {
-      this.#host.log.warn(
+      this.#host.logger.warn(
         { err: error },
         'a decision from the central monitor did not reach its agent',
       );

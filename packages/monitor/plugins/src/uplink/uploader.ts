@@ -10,7 +10,7 @@ import {
   sentCheckpoint,
 } from '@aepkit/history/storage/forwarder';
 import { type UplinkState } from '@aepkit/model/api';
-import type { Log } from '@aepkit/plugin';
+import type { Logger } from '@aepkit/plugin';
 import { gate } from '@aepkit/taxonomy';
 import { groupAdjacent } from '@aepkit/utils';
 
@@ -30,7 +30,7 @@ export interface UploaderDeps {
     History,
     'events' | 'offset' | 'onCommit' | 'checkpoint' | 'setCheckpoint'
   >;
-  readonly log: Log;
+  readonly logger: Logger;
   /** Called with Events that the central collector has stored, unless they came without a key. */
   readonly onSent?: (events: readonly WireEvent[]) => void;
 }
@@ -64,13 +64,13 @@ export class UplinkUploader {
   #pendingCheck: Promise<string | null> | undefined;
 
   constructor(deps: UploaderDeps) {
-    const { settings, id, history, log } = deps;
+    const { settings, id, history, logger } = deps;
     const { signal } = this.#closing;
     this.#deps = deps;
     this.#central = createCentralClient(settings, id, signal);
     this.#forwarder = new Forwarder({
       history,
-      log,
+      logger,
       signal,
       destination: {
         name: 'the uplink',
@@ -121,12 +121,12 @@ export class UplinkUploader {
 
   /** Returns the lower of the two sides' offsets. */
   async #reconcileOffset(localOffset: number): Promise<number> {
-    const { history, settings, log } = this.#deps;
+    const { history, settings, logger } = this.#deps;
     this.#ackedOffset = localOffset;
     this.#skippedCount = (await history.checkpoint(skippedCheckpoint(settings.url))) ?? 0;
     const offset = await this.#central.offset();
     if (offset >= this.#ackedOffset) return this.#ackedOffset;
-    log.warn(
+    logger.warn(
       { uplink: settings.url, events: this.#ackedOffset - offset },
       'the central monitor lacks Events that it had acknowledged, so the uplink sends them again',
     );
@@ -182,7 +182,7 @@ export class UplinkUploader {
     // There's nothing left to strip, so report the error and retry. Later Events have to wait.
     if (wire === undefined) throw error;
 
-    this.#deps.log.warn(
+    this.#deps.logger.warn(
       { id: wire.event.id, reason: error.message },
       'the central monitor rejects an Event, so the uplink sends it with less content',
     );
@@ -196,7 +196,7 @@ export class UplinkUploader {
 
   async #recordSkipped(events: number): Promise<void> {
     if (this.#skippedCount === 0) {
-      this.#deps.log.warn(
+      this.#deps.logger.warn(
         { uplink: this.#deps.settings.url },
         'the central monitor leaves out sessions that belong to another token. Its owner can move them with: aep access move',
       );

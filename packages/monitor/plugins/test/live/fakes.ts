@@ -4,7 +4,7 @@ import { homedir } from 'node:os';
 import { delimiter, join } from 'node:path';
 
 import type { Observation } from '@aepkit/adapters/kit';
-import { SILENT_LOG } from '@aepkit/endpoint/internal';
+import { SILENT_LOGGER } from '@aepkit/endpoint/internal';
 import type { History, SessionQuery, SessionSummary } from '@aepkit/history';
 import { tempDir } from '@aepkit/testkit';
 import { needs, stubHome } from '@aepkit/testkit/system';
@@ -42,7 +42,7 @@ export function createSessions(deps: Partial<SessionsDeps> = {}): Sessions {
     history: { events: () => [] as never },
     instance: 'collector',
     markArmed: () => undefined,
-    log: SILENT_LOG,
+    logger: SILENT_LOGGER,
     ...deps,
   });
 }

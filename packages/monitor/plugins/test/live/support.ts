@@ -18,7 +18,7 @@ import { readRecording, type RecordedLine } from '@aepkit/testkit';
 import { apiPlugin, browserKeysPlugin, historyApiPlugin } from '../../src/core/index.js';
 import { LIVE_PLUGINS, LIVE_SESSIONS } from '../../src/live/index.js';
 
-interface LiveOptions extends Pick<TestOptions, 'sources' | 'log'> {
+interface LiveOptions extends Pick<TestOptions, 'sources' | 'logger'> {
   /** Plugins that start first, such as one that provides `PROGRAM`. */
   readonly before?: readonly Plugin[];
   readonly after?: readonly Plugin[];

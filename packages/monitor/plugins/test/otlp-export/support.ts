@@ -7,7 +7,7 @@ import { startPlugins } from '@aepkit/endpoint/testing';
 import type { AepEvent } from '@aepkit/envelope';
 import { historyStore } from '@aepkit/history/storage';
 import { createClient } from '@aepkit/model/api/client';
-import type { Log } from '@aepkit/plugin';
+import type { Logger } from '@aepkit/plugin';
 import { buildWire } from '@aepkit/testkit';
 
 import { apiPlugin, historyApiPlugin, retentionPlugin } from '../../src/core/index.js';
@@ -17,9 +17,9 @@ import { otlpExportPlugin } from '../../src/otlp-export/index.js';
 export type Settings = Readonly<Record<string, unknown>>;
 
 /** Starts the plugin on a real history. */
-export async function startExport(settings: Settings, log?: Log) {
+export async function startExport(settings: Settings, logger?: Logger) {
   const plugins = [apiPlugin, historyApiPlugin, retentionPlugin, otlpExportPlugin];
-  const endpoint = await startPlugins(plugins, { settings, log, store: historyStore });
+  const endpoint = await startPlugins(plugins, { settings, logger, store: historyStore });
   const { authorization = '' } = await endpoint.authorize('owner');
   const collector = { url: endpoint.url, token: authorization.slice('Bearer '.length) };
   return {

@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 
-import { SILENT_LOG } from '@aepkit/endpoint/internal';
+import { SILENT_LOGGER } from '@aepkit/endpoint/internal';
 import { openHistory } from '@aepkit/history';
 import { buildWire, tempDir } from '@aepkit/testkit';
 import { systemTimers } from '@aepkit/utils';
@@ -30,7 +30,7 @@ it.each([429, 503])(
     const delays = () => timers.mock.calls.map(([, ms]) => ms).filter((ms) => ms > 120_000);
     const uploaders = Array.from(
       { length: 5 },
-      () => new UplinkUploader({ settings, id: 'laptop', history, log: SILENT_LOG }),
+      () => new UplinkUploader({ settings, id: 'laptop', history, logger: SILENT_LOGGER }),
     );
     await expect.poll(delays).toHaveLength(5);
     expect(new Set(delays()).size).toBeGreaterThan(1);

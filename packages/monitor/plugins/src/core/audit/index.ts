@@ -21,7 +21,7 @@ export const auditPlugin = definePlugin({
     // The action has already happened, so a full disk must not turn its response into an error.
     const record = (entry: NewAuditEntry): Promise<void> =>
       inOrder(() => appendAudit(data, entry)).catch((error: unknown) => {
-        host.log.error({ ...entry, err: error }, 'cannot write the audit log');
+        host.logger.error({ ...entry, err: error }, 'cannot write the audit log');
       });
 
     onCall(async (call) => {

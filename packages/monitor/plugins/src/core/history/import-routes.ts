@@ -98,7 +98,7 @@ export function importRoutes(
     ...host.backend.limits,
     hub,
     access: host.access,
-    onRejection: (_binding, rejection) => host.log.debug({ rejection }, 'a request was rejected'),
+    onRejected: (_binding, rejection) => host.logger.debug({ rejection }, 'a request was rejected'),
   });
   app.route('/', httpBinding(backend, { endpoints: (path) => host.endpoints(path) }));
   host.mount('/api/import', app);

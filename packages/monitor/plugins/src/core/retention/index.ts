@@ -46,7 +46,7 @@ export const retentionPlugin = definePlugin({
   needs: { api: API, history: HISTORY, data: DATA_FOLDER },
   provides: [RETENTION],
   async setup(host, values, { api, history, data }) {
-    const { log, notices, state } = host;
+    const { logger, notices, state } = host;
     let { 'keep-days': days, 'keep-mb': megabytes } = values;
     const hasLimit = (): boolean => days !== 0 || megabytes !== 0;
     const offsetReaders: (() => Promise<number>)[] = [];
@@ -55,7 +55,7 @@ export const retentionPlugin = definePlugin({
     const roomMb =
       megabytes === 0 ? Infinity : await findRoomMb(history, data, values['min-free-mb']);
     if (megabytes > roomMb) {
-      log.warn(
+      logger.warn(
         {},
         `the disk only has room for about ${roomMb} MB of history, so it will fill up before the limit of ${megabytes} MB frees any space. Lower keep-mb, or enlarge the disk`,
       );
@@ -97,7 +97,7 @@ export const retentionPlugin = definePlugin({
         maxBytes: megabytes === 0 ? undefined : megabytes * MB,
       });
       if (deleted.events > 0) {
-        log.info({ ...deleted }, 'deleted old sessions under the retention settings');
+        logger.info({ ...deleted }, 'deleted old sessions under the retention settings');
         await forgetDeleted(history, state);
       }
       return deleted;
@@ -106,7 +106,7 @@ export const retentionPlugin = definePlugin({
     /** The clock is read even without a limit, since one can be set at any time. */
     function tick(): void {
       const task = hasLimit() ? prune() : inOrder(() => computeCutoff());
-      task.catch((error: unknown) => log.warn({ err: error }, 'old sessions cannot be deleted'));
+      task.catch((error: unknown) => logger.warn({ err: error }, 'old sessions cannot be deleted'));
     }
 
     function restartTimer(): void {
@@ -134,7 +134,7 @@ export const retentionPlugin = definePlugin({
         tick();
         // Catch up after a restore, or a crash right after a deletion.
         inOrder(() => forgetDeleted(history, state)).catch((error: unknown) => {
-          log.warn({ err: error }, 'cannot remove deleted sessions from the state of plugins');
+          logger.warn({ err: error }, 'cannot remove deleted sessions from the state of plugins');
         });
         restartTimer();
       },

@@ -6,7 +6,7 @@
 import { type Decision, findRequestEnd, type Observation } from '@aepkit/adapters/kit';
 import { STOPPING } from '@aepkit/agents/hook-client/protocol';
 import { type AepEvent, timeMs } from '@aepkit/envelope';
-import type { Log } from '@aepkit/plugin';
+import type { Logger } from '@aepkit/plugin';
 import { after, backgroundTimers, ownString } from '@aepkit/utils';
 
 import type { LiveSession } from '../session/live-session.js';
@@ -74,7 +74,7 @@ export interface HoldsDeps {
   readonly history: RequestHistory;
   /** This collector's id. */
   readonly instance: string;
-  readonly log: Log;
+  readonly logger: Logger;
 }
 
 /** A session's permission prompts that are waiting for a remote decision. */
@@ -215,7 +215,7 @@ export class Holds implements SessionPart {
       });
     } catch (error) {
       const message = 'cannot record that a request is no longer waiting for an answer';
-      this.#deps.log.error({ agent, err: error }, message);
+      this.#deps.logger.error({ agent, err: error }, message);
     }
     this.#remove(hold, { outcome: 'expired' });
   }

@@ -42,7 +42,7 @@ const MAX_HINT_MS = 15_000;
 const MAX_HINTS = 20;
 const ULID_TIME_DIGITS = 10;
 
-export interface ServerPromptsDeps extends Pick<Host, 'ignored' | 'log'> {
+export interface ServerPromptsDeps extends Pick<Host, 'ignored' | 'logger'> {
   readonly agents: readonly Agent[];
   readonly adapters: ReadonlyMap<string, HookAdapter>;
   readonly approvals: Pick<Approvals, 'deadline' | 'take'>;
@@ -301,6 +301,6 @@ export class ServerPrompts implements SessionPart {
 
   #logError(err: unknown): void {
     const { agent } = this.#session.name;
-    this.#deps.log.warn({ agent, err }, "cannot follow a prompt on the agent's server");
+    this.#deps.logger.warn({ agent, err }, "cannot follow a prompt on the agent's server");
   }
 }

@@ -6,7 +6,7 @@ import {
   type GuardrailReason,
   plainType,
 } from '@aepkit/model/activity';
-import type { Log } from '@aepkit/plugin';
+import type { Logger } from '@aepkit/plugin';
 import { coalesced } from '@aepkit/utils';
 
 import type { Prices } from '../../core/index.js';
@@ -59,7 +59,7 @@ export interface GuardrailsContext {
   readonly pauses: Pauses;
   readonly prices: Prices;
   readonly blindSpots: BlindSpots;
-  readonly log: Log;
+  readonly logger: Logger;
 }
 
 /** Pauses a session when it trips a rule. Decisions don't survive a restart. */
@@ -71,7 +71,7 @@ export class Guardrails implements SessionPart {
   readonly #checkSoon = coalesced(() =>
     this.#check().catch((err: unknown) => {
       const { agent } = this.#session.name;
-      this.#context.log.warn({ err, agent }, 'cannot check the guardrails');
+      this.#context.logger.warn({ err, agent }, 'cannot check the guardrails');
     }),
   );
 

@@ -2,7 +2,7 @@
 // background. Only the old transcript says so, either before or after the new session has started.
 import type { HookAdapter, SessionMove } from '@aepkit/adapters/kit';
 import type { History, SessionSummary } from '@aepkit/history';
-import type { Log } from '@aepkit/plugin';
+import type { Logger } from '@aepkit/plugin';
 import { BoundedMap } from '@aepkit/utils';
 
 import type { Sessions } from '../session/sessions.js';
@@ -15,7 +15,7 @@ const MAX_MOVES = 100;
 interface MovesDeps {
   readonly sessions: Pick<Sessions, 'get'>;
   readonly history: Pick<History, 'sessions' | 'mark'>;
-  readonly log: Log;
+  readonly logger: Logger;
 }
 
 interface Move extends Pick<SessionMove, 'turn'> {
@@ -51,7 +51,7 @@ export class Moves {
     const move = this.#moves.get(toSessionKey(to));
     if (move === undefined || this.#deps.sessions.get(to)?.running === undefined) return;
     move.recording ??= this.#record(move, to).catch((err: unknown) => {
-      this.#deps.log.warn({ err, agent: to.agent }, 'cannot follow a session that has moved');
+      this.#deps.logger.warn({ err, agent: to.agent }, 'cannot follow a session that has moved');
     });
     await move.recording;
   }

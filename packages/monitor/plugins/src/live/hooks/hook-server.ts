@@ -26,7 +26,7 @@ import type { HookRoute } from './route.js';
 import { openHookSocket } from './socket.js';
 
 interface HookServerDeps {
-  readonly host: Pick<Host, 'access' | 'log' | 'route'>;
+  readonly host: Pick<Host, 'access' | 'logger' | 'route'>;
   readonly data: string;
   readonly ingest: Pick<Ingest, 'adapters' | 'watchSpools'>;
   readonly route: HookRoute;
@@ -78,18 +78,24 @@ export class HookServer {
     const { host, data, ingest } = this.#deps;
     const { values } = ingest.adapters.config;
     const closers = await Promise.all(
-      this.#folders.map((folder) => openHookSocket(folder, this.socketRoutes, host.log)),
+      this.#folders.map((folder) => openHookSocket(folder, this.socketRoutes, host.logger)),
     );
     this.#socketClosers = closers.filter((close) => close !== undefined);
 
     if (values.spool !== 'off') await spools.keepReserve(join(hookFolder(data), 'spool'));
     prepareLostCalls(hookFolder(data));
     await this.writeSettings(values).catch((err: unknown) => {
-      host.log.warn({ err }, 'cannot write the hook settings, so spooled calls will have no text');
+      host.logger.warn(
+        { err },
+        'cannot write the hook settings, so spooled calls will have no text',
+      );
     });
     const withoutSocket = this.#folders.filter((_, index) => closers[index] === undefined);
     await this.#proofs.writeHookKey(url, withoutSocket).catch((err: unknown) => {
-      host.log.error({ err }, 'cannot write the key for hook commands, so they will use the spool');
+      host.logger.error(
+        { err },
+        'cannot write the key for hook commands, so they will use the spool',
+      );
     });
   }
 

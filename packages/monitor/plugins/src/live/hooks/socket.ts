@@ -5,7 +5,7 @@ import { join } from 'node:path';
 
 import { createApp } from '@aepkit/endpoint/internal';
 import { mapHistoryError } from '@aepkit/history/storage';
-import type { Log, RouteHandler } from '@aepkit/plugin';
+import type { Logger, RouteHandler } from '@aepkit/plugin';
 import { systemTimers, within } from '@aepkit/utils';
 import { makeFolder } from '@aepkit/utils/files';
 import { getRequestListener } from '@hono/node-server';
@@ -26,12 +26,12 @@ const MAX_CLOSE_MS = 1000;
 export async function openHookSocket(
   folder: string,
   routes: ReadonlyMap<string, RouteHandler>,
-  log: Log,
+  logger: Logger,
 ): Promise<(() => Promise<void>) | undefined> {
   if (process.platform === 'win32') return undefined;
   const app = createApp(
     (error) => mapHookError(error) ?? mapHistoryError(error),
-    (error) => log.error({ err: error }, 'a hook call failed'),
+    (error) => logger.error({ err: error }, 'a hook call failed'),
   );
   // Only the owner can enter the socket's folder, so there's no token or Origin to check.
   for (const [path, handle] of routes) app.post(path, (c) => handle(c, HOOKS));
@@ -45,13 +45,13 @@ export async function openHookSocket(
     await rm(path, { force: true });
     await once(server.listen(path), 'listening');
   } catch (error) {
-    log.warn({ err: error, path }, 'cannot open the hook socket; falling back to the port');
+    logger.warn({ err: error, path }, 'cannot open the hook socket; falling back to the port');
     return undefined;
   }
 
   // A failed accept, such as when file descriptors run out, must not crash the process.
   server.on('error', (error) => {
-    log.error({ err: error }, 'the hook socket failed');
+    logger.error({ err: error }, 'the hook socket failed');
   });
   return async () => {
     await within(systemTimers, MAX_CLOSE_MS, once(server.close(), 'close'));

@@ -9,7 +9,7 @@ import type { Host } from '@aepkit/plugin';
 
 const SAVE_INTERVAL_MS = 60_000;
 
-interface CallStatsDeps extends Pick<Host, 'ignored' | 'log'> {
+interface CallStatsDeps extends Pick<Host, 'ignored' | 'logger'> {
   readonly history: Pick<History, 'checkpoint' | 'setCheckpoint'>;
   readonly data: string;
 }
@@ -50,7 +50,7 @@ export class CallStats {
 
   onUnreadable(agent: string, reason: string): void {
     this.onLost(1, `a call from ${agent} was unreadable`);
-    this.#deps.log.warn({ agent, reason }, 'dropped an unreadable hook call');
+    this.#deps.logger.warn({ agent, reason }, 'dropped an unreadable hook call');
   }
 
   onLost(count: number, reason: string): void {

@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 
 import { targetName } from '@aepkit/agents/hook-client/protocol';
-import type { Log } from '@aepkit/plugin';
+import type { Logger } from '@aepkit/plugin';
 import { hasLines, hasLinesOrLosses, openSpool } from '@aepkit/spool';
 import { backgroundTimers, delay, own, serial, tryParseJson } from '@aepkit/utils';
 
@@ -19,7 +19,7 @@ const RESERVE_BYTES = 4 * 1024 ** 2;
 
 export interface HookSpoolsDeps {
   readonly hookIngest: Pick<HookIngest, 'takeAll'>;
-  readonly log: Log;
+  readonly logger: Logger;
   /** Counts calls that cannot be stored. */
   readonly onLost: (count: number, reason: string) => void;
 }
@@ -92,7 +92,7 @@ export class HookSpools {
   }
 
   async #drain(path: string, maxTries: number): Promise<void> {
-    const { log } = this.#deps;
+    const { logger } = this.#deps;
     const { signal } = this.#closing;
     try {
       for (let tries = 0; tries < maxTries; tries += 1) {
@@ -109,7 +109,7 @@ export class HookSpools {
       this.#failingSpools.delete(path);
     } catch (error) {
       if (!this.#failingSpools.has(path) && !signal.aborted) {
-        log.error({ spool: path, err: error }, 'cannot drain the spool; retrying');
+        logger.error({ spool: path, err: error }, 'cannot drain the spool; retrying');
       }
       this.#failingSpools.add(path);
     }
@@ -117,13 +117,13 @@ export class HookSpools {
 
   #reportDropped(spool: string, dropped: number): void {
     if (dropped === 0) return;
-    const { log, onLost } = this.#deps;
+    const { logger, onLost } = this.#deps;
     onLost(dropped, 'the disk was full, or too many calls waited for the monitor');
-    log.warn({ spool, dropped }, 'dropped hook calls because the spool or its disk was full');
+    logger.warn({ spool, dropped }, 'dropped hook calls because the spool or its disk was full');
   }
 
   async #store(spool: string, lines: readonly string[]): Promise<void> {
-    const { hookIngest, log, onLost } = this.#deps;
+    const { hookIngest, logger, onLost } = this.#deps;
     const records = lines.map(parseLine);
     const { events, known, rejected } = await hookIngest.takeAll(records, FROM_HOOKS);
     const foreignCount = rejected.filter(({ error }) => error.code === 'session-taken').length;
@@ -137,9 +137,9 @@ export class HookSpools {
       // A hook command that cannot read a call leaves the reason in `lost`.
       const reason = own(records[index], 'lost') ?? error.message;
       const agent = own(records[index], 'agent');
-      log.warn({ spool, agent, reason }, 'dropped an unreadable hook call');
+      logger.warn({ spool, agent, reason }, 'dropped an unreadable hook call');
     }
-    log.info(
+    logger.info(
       { spool, calls: lines.length - rejected.length - known, known, events: events.length },
       'stored spooled hook calls',
     );

@@ -2,7 +2,7 @@
 // see that it's open again, so it can be listed and replied to like any other.
 import { isConnected } from '@aepkit/agents/hooks';
 import { identifyProcess } from '@aepkit/agents/process';
-import type { Log } from '@aepkit/plugin';
+import type { Logger } from '@aepkit/plugin';
 import { BoundedMap } from '@aepkit/utils';
 
 import { tryLoadAgent } from '../shared/agents.js';
@@ -23,7 +23,7 @@ interface ReopenedDeps {
   readonly data: string;
   readonly reopen: (name: SessionName, process: string) => Promise<void>;
   readonly closing: AbortSignal;
-  readonly log: Log;
+  readonly logger: Logger;
 }
 
 /** Returns a function that examines the terminals that have appeared since its last call. */
@@ -33,7 +33,7 @@ export function watchReopened(deps: ReopenedDeps): () => Promise<void> {
     const added = await listPrivateTerminals(deps.data, (socket) => seen.get(socket) === true);
     for (const terminal of added) {
       seen.set(terminal.socket, true);
-      follow(terminal, deps).catch((err: unknown) => deps.log.debug({ err }, 'cannot reopen'));
+      follow(terminal, deps).catch((err: unknown) => deps.logger.debug({ err }, 'cannot reopen'));
     }
   };
 }

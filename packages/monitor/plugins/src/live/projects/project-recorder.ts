@@ -10,7 +10,7 @@ import { findProject, type FoundProject } from '@aepkit/agents/installation/repo
 import { type AepEvent, type Capture, sourceUri } from '@aepkit/envelope';
 import type { History, SessionSummary } from '@aepkit/history';
 import { type Checkout, guessProject, type SessionActivity } from '@aepkit/model/activity';
-import type { Log } from '@aepkit/plugin';
+import type { Logger } from '@aepkit/plugin';
 import { ceilingOf, resolveCeilings } from '@aepkit/taxonomy/internal';
 import { backgroundTimers, BoundedMap, coalesced, delay, ownString, within } from '@aepkit/utils';
 import { Slices } from '@aepkit/utils/slices';
@@ -34,7 +34,7 @@ export interface ProjectRecorderDeps {
   readonly host: string;
   /** Creates an adapter with this capture level, regardless of the current settings. */
   readonly createAdapter: (agent: string, ceiling: Capture) => HookAdapter | undefined;
-  readonly log: Log;
+  readonly logger: Logger;
 }
 
 interface LocalSession extends SessionSummary {
@@ -110,7 +110,7 @@ export class ProjectRecorder {
     const { signal } = this.#closing;
     if (signal.aborted) return;
     await task().catch((err: unknown) => {
-      if (!signal.aborted) this.#deps.log.warn({ err }, 'cannot store the project of a session');
+      if (!signal.aborted) this.#deps.logger.warn({ err }, 'cannot store the project of a session');
     });
   }
 

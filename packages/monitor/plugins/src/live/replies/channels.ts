@@ -3,7 +3,7 @@ import type { Replies, TerminalInput } from '@aepkit/adapters/kit';
 import { type Agent, isPlainId } from '@aepkit/agents';
 import { type ProgramError, runProgram } from '@aepkit/agents/installation/programs';
 import { parseProcess } from '@aepkit/agents/process';
-import type { Log } from '@aepkit/plugin';
+import type { Logger } from '@aepkit/plugin';
 
 import { findServer } from '../session/agent-server.js';
 import type { LiveSession } from '../session/live-session.js';
@@ -36,7 +36,7 @@ export interface Recipient {
 export interface ChannelDeps {
   readonly session: Pick<LiveSession, 'running' | 'plugin' | 'tracker'>;
   readonly typist: Typist;
-  readonly log: Log;
+  readonly logger: Logger;
 }
 
 /** Returns the best channel, or the reason why there is none. Never rejects. */
@@ -58,7 +58,7 @@ export async function findChannel(
     if (replies.stallsAfterStop === true && recipient.isInterrupted) {
       return await findChannelAfterStop(deps, recipient);
     }
-    const send: Channel['send'] = (text) => runCommand(command(name.session, text), deps.log);
+    const send: Channel['send'] = (text) => runCommand(command(name.session, text), deps.logger);
     return { isSlow: true, send };
   }
   return await throughTerminal(deps, recipient, terminal);
@@ -100,7 +100,7 @@ async function explainMissingPane(running: LiveSession['running']): Promise<Obst
   return (await isSuspended(parseProcess(running.process).pid)) ? 'suspended' : 'no-way';
 }
 
-async function runCommand([program, ...args]: readonly [string, ...string[]], log: Log) {
+async function runCommand([program, ...args]: readonly [string, ...string[]], logger: Logger) {
   try {
     await runProgram(program, args, { timeoutMs: MAX_COMMAND_MS });
     return true;
@@ -108,7 +108,7 @@ async function runCommand([program, ...args]: readonly [string, ...string[]], lo
     const { code, message } = error as ProgramError;
     // The agent may already have the reply.
     if (code === 'timeout' || code === 'killed') throw error;
-    log.warn({ program, code, reason: message }, 'the reply command failed');
+    logger.warn({ program, code, reason: message }, 'the reply command failed');
     return false;
   }
 }

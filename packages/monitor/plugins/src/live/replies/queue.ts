@@ -6,7 +6,7 @@ import { isDeepStrictEqual } from 'node:util';
 
 import { CONFIRM_WITHIN_MS } from '@aepkit/model/activity';
 import type { Reply, ReplyState } from '@aepkit/model/api';
-import { type Log, RouteError } from '@aepkit/plugin';
+import { type Logger, RouteError } from '@aepkit/plugin';
 import { backgroundTimers, delay } from '@aepkit/utils';
 
 import type { SessionPart } from '../session/part.js';
@@ -59,7 +59,7 @@ export interface QueueDeps {
   readonly lowerPrompt: (text: string) => string | undefined;
   /** Writes the `saved` entry of every queue to the file. */
   readonly save: () => Promise<void>;
-  readonly log: Log;
+  readonly logger: Logger;
 }
 
 /** Holds a session's reply until the agent is ready for a prompt, and sends it at most once. */
@@ -182,7 +182,7 @@ export class ReplyQueue implements SessionPart {
     const follow = async (): Promise<void> => {
       do {
         await this.#poll().catch((error: unknown) => {
-          this.#deps.log.debug({ err: error }, 'cannot poll a session with a pending reply');
+          this.#deps.logger.debug({ err: error }, 'cannot poll a session with a pending reply');
         });
       } while ((await delay(backgroundTimers, POLL_INTERVAL_MS, signal)) && this.isBusy);
       this.#follower = undefined;
@@ -229,7 +229,7 @@ export class ReplyQueue implements SessionPart {
       const mayBeSent = (await this.#trySave()) && (await channel.send(entry.text ?? ''));
       this.#replace(entry, mayBeSent ? {} : notSent('not-taken'));
     } catch (error) {
-      this.#deps.log.warn({ err: error }, 'a reply may not have reached its agent');
+      this.#deps.logger.warn({ err: error }, 'a reply may not have reached its agent');
       this.#replace(entry, { state: 'unconfirmed' });
     }
   }
@@ -263,7 +263,7 @@ export class ReplyQueue implements SessionPart {
       await this.#deps.save();
       return true;
     } catch (error) {
-      this.#deps.log.error({ err: error }, 'cannot save the replies, so none is sent');
+      this.#deps.logger.error({ err: error }, 'cannot save the replies, so none is sent');
       return false;
     }
   }

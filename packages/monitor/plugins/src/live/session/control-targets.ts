@@ -4,7 +4,7 @@ import type { HookAdapter } from '@aepkit/adapters/kit';
 import { DEFAULT_ACK_WINDOW_MS } from '@aepkit/binding/internal';
 import { type AepEvent, dedupeKey, type WireEvent } from '@aepkit/envelope';
 import { callbackSink, type Connection, type Hub, type PeerConnection } from '@aepkit/hub';
-import type { Log } from '@aepkit/plugin';
+import type { Logger } from '@aepkit/plugin';
 import { BoundedMap } from '@aepkit/utils';
 
 import type { SessionName } from '../shared/session-name.js';
@@ -29,7 +29,7 @@ export interface ControlTargetsDeps {
   };
   /** This collector's id, for the roster. */
   readonly instance: string;
-  readonly log: Log;
+  readonly logger: Logger;
 }
 
 /**
@@ -102,7 +102,7 @@ export class ControlTargets {
       await session.store(createEvents);
       verdict?.onStored?.();
     } catch (error) {
-      this.#deps.log.error({ agent, err: error }, 'cannot store the ack for a command');
+      this.#deps.logger.error({ agent, err: error }, 'cannot store the ack for a command');
       // No one has seen the ack, so treat a redelivery as a new command.
       if (verdict !== undefined) this.#acks.delete(commandKey);
       verdict?.onFailed?.();

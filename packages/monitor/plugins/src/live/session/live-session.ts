@@ -1,7 +1,7 @@
 import { type Observation, UNKNOWN } from '@aepkit/adapters/kit';
 import type { AepEvent, WireEvent } from '@aepkit/envelope';
 import type { Ingress } from '@aepkit/hub';
-import type { Log } from '@aepkit/plugin';
+import type { Logger } from '@aepkit/plugin';
 
 import type { CreateEvents, HookIngest } from '../ingest/ingest.js';
 import type { SessionName } from '../shared/session-name.js';
@@ -34,7 +34,7 @@ export interface SessionContext {
   /** Makes the hub route a session's commands to this collector. */
   readonly claim: (session: LiveSession) => Promise<void>;
   readonly onArmedChange: () => void;
-  readonly log: Log;
+  readonly logger: Logger;
 }
 
 /**
@@ -155,14 +155,14 @@ export class LiveSession {
 
   /** The claim comes last, so that the first command finds every part ready. */
   async #recover(): Promise<void> {
-    const { parts, claim, log } = this.#context;
+    const { parts, claim, logger } = this.#context;
     const steps = [...parts.map((each) => () => this.part(each).recover?.()), () => claim(this)];
     for (const step of steps) {
       if (this.#isClosed) return;
       try {
         await step();
       } catch (error) {
-        log.warn({ err: error, agent: this.name.agent }, 'cannot fully recover a session');
+        logger.warn({ err: error, agent: this.name.agent }, 'cannot fully recover a session');
       }
     }
   }

@@ -1,7 +1,7 @@
 import type { Gauges } from '@aepkit/adapters/kit';
 import type { History } from '@aepkit/history';
 import type { Hub } from '@aepkit/hub';
-import { defineService, type Log } from '@aepkit/plugin';
+import { defineService, type Logger } from '@aepkit/plugin';
 
 import type { HookIngest } from '../ingest/ingest.js';
 import { type SessionName, toSessionKey } from '../shared/session-name.js';
@@ -27,7 +27,7 @@ export interface SessionsDeps {
   readonly instance: string;
   /** Tells hook commands whether any pause point is armed, in case the collector responds late. */
   readonly markArmed: (isAnyArmed: boolean) => void;
-  readonly log: Log;
+  readonly logger: Logger;
 }
 
 /**
@@ -44,14 +44,14 @@ export class Sessions implements LiveSessions {
   readonly #context: SessionContext;
   #isClosed = false;
 
-  constructor({ hub, hookIngest, history, instance, markArmed, log }: SessionsDeps) {
-    this.targets = new ControlTargets({ hub, sessions: this, instance, log });
+  constructor({ hub, hookIngest, history, instance, markArmed, logger }: SessionsDeps) {
+    this.targets = new ControlTargets({ hub, sessions: this, instance, logger });
     this.#context = {
       parts: this.#parts,
       hookIngest,
       claim: (session) => claimOpenTurn(session, history, this.targets),
       onArmedChange: () => markArmed(this.all().some((each) => each.pausePoints !== undefined)),
-      log,
+      logger,
     };
   }
 
@@ -109,7 +109,8 @@ export class Sessions implements LiveSessions {
         }
       }
     } catch (error) {
-      if (!this.#isClosed) this.#context.log.error({ err: error }, 'cannot recover all sessions');
+      if (!this.#isClosed)
+        this.#context.logger.error({ err: error }, 'cannot recover all sessions');
     }
     await Promise.all(recoveries);
   }

@@ -13,7 +13,7 @@ import { expandPath, isInFolder } from '@aepkit/agents/folders';
 import { createObserver } from '@aepkit/agents/observe';
 import { TRANSCRIPT_FORMATS } from '@aepkit/agents/transcripts';
 import type { HookState } from '@aepkit/model/api';
-import type { Log, State, StateStore } from '@aepkit/plugin';
+import type { Logger, State, StateStore } from '@aepkit/plugin';
 import { coalesced, ownString } from '@aepkit/utils';
 
 import type { ReadCall } from '../ingest/read-payload.js';
@@ -33,7 +33,7 @@ export interface TrackersDeps extends TranscriptDeps {
   /** The adapters that handle hook calls, by agent name. */
   readonly adapters: ReadonlyMap<string, HookAdapter>;
   readonly state: StateStore;
-  readonly log: Log;
+  readonly logger: Logger;
 }
 
 /** Gives each live session a tracker, updates it from hook calls, and saves it for a restart. */
@@ -217,7 +217,7 @@ export class Trackers {
     this.#savedText = text;
     const saved = { host: hostname(), savedAt: Date.now(), sessions };
     await this.#state.save(saved).catch((err: unknown) => {
-      this.#deps.log.warn({ err }, 'cannot save the live sessions for the next start');
+      this.#deps.logger.warn({ err }, 'cannot save the live sessions for the next start');
     });
   }
 }

@@ -53,7 +53,10 @@ export const localAgentsPlugin = definePlugin({
             await replaceFile(agentKeyFile(folder), `${JSON.stringify(key)}\n`);
             files.push(agentKeyFile(folder));
           } catch (error) {
-            host.log.warn({ err: error }, 'cannot write the agent key; programs will need a token');
+            host.logger.warn(
+              { err: error },
+              'cannot write the agent key; programs will need a token',
+            );
           }
         }
       },

@@ -11,7 +11,7 @@ import type { PauseResponse } from '@aepkit/agents/hook-client/protocol';
 import type { AepEvent } from '@aepkit/envelope';
 import type { HistoryReader } from '@aepkit/history';
 import { CONFIRM_WITHIN_MS, GUARDRAIL_SUBJECT, toOverview } from '@aepkit/model/activity';
-import type { Log } from '@aepkit/plugin';
+import type { Logger } from '@aepkit/plugin';
 import { after, backgroundTimers, delay } from '@aepkit/utils';
 
 import type { CreateEvents } from '../ingest/ingest.js';
@@ -52,7 +52,7 @@ const TURN_ENDS = new Set(['run.finished', 'run.failed', 'run.cancelled']);
 export interface SteererDeps {
   readonly channels: Channels;
   readonly history: Pick<HistoryReader, 'sessions'>;
-  readonly log: Log;
+  readonly logger: Logger;
 }
 
 /** Stops, pauses and resumes the turns of one session. Only `recover` can fail. */
@@ -239,10 +239,10 @@ export class Steerer implements SessionPart, PausePoints {
 
   /** Keeps trying until the agent's Events show that the turn has ended. */
   async #interrupt(turn: SteeredTurn, { attempts }: StopChannel): Promise<void> {
-    const { channels, log } = this.#deps;
+    const { channels, logger } = this.#deps;
     const isOpen = (): boolean => turn.phase === 'cancelling';
     const warn = (error: unknown): void =>
-      log.warn({ err: error, agent: turn.name.agent }, 'cannot interrupt an agent');
+      logger.warn({ err: error, agent: turn.name.agent }, 'cannot interrupt an agent');
     const remaining = [...attempts];
     turn.interruptedAt = Date.now();
     // If a hook's output is about to end the turn, a keystroke would arrive too late.
@@ -335,7 +335,10 @@ export class Steerer implements SessionPart, PausePoints {
   async #store(create: CreateEvents): Promise<void> {
     const { name } = this.#session;
     await this.#session.store(create).catch((error: unknown) => {
-      this.#deps.log.error({ err: error, agent: name.agent }, 'cannot store the phase of a turn');
+      this.#deps.logger.error(
+        { err: error, agent: name.agent },
+        'cannot store the phase of a turn',
+      );
     });
   }
 }

@@ -144,7 +144,7 @@ export class Imports {
       state = signal.aborted ? 'stopped' : 'failed';
       if (state === 'failed') {
         progress.error = describeFailure(error);
-        this.#deps.log.error({ err: error }, 'the transcript import failed');
+        this.#deps.logger.error({ err: error }, 'the transcript import failed');
       }
     }
     // Free the import's memory, and close any files that were read ahead.
@@ -163,7 +163,7 @@ export class Imports {
       }
       return true;
     } catch (error) {
-      if (!signal.aborted) this.#deps.log.warn({ err: error }, 'cannot import new transcripts');
+      if (!signal.aborted) this.#deps.logger.warn({ err: error }, 'cannot import new transcripts');
       await this.#deps.thread.stop();
       return signal.aborted;
     }

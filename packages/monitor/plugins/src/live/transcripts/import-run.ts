@@ -4,7 +4,7 @@ import { folderNames } from '@aepkit/agents/folders';
 import type { Transcript } from '@aepkit/agents/transcripts';
 import type { Capture } from '@aepkit/envelope';
 import type { ImportProgress } from '@aepkit/model/api';
-import type { Log } from '@aepkit/plugin';
+import type { Logger } from '@aepkit/plugin';
 import type { RedactorOptions } from '@aepkit/redaction';
 import { abortable, ownString } from '@aepkit/utils';
 import { errorCode } from '@aepkit/utils/files';
@@ -42,7 +42,7 @@ export interface ImportDeps extends StoreDeps {
   readonly flushSpools: () => Promise<void>;
   /** Waits until the stored sessions have their projects. */
   readonly findProjects?: (() => Promise<void>) | undefined;
-  readonly log: Log;
+  readonly logger: Logger;
 }
 
 export interface RunOptions {
@@ -223,7 +223,7 @@ export class ImportRun {
     // Log only the code, since an error message can quote the file.
     const cause = isUnreadable ? error.cause : error;
     const code = errorCode(cause) ?? ownString(cause, 'name');
-    this.#deps.log.warn({ path, code }, 'cannot import a transcript');
+    this.#deps.logger.warn({ path, code }, 'cannot import a transcript');
     return { state: 'unreadable' };
   }
 
@@ -238,9 +238,9 @@ export class ImportRun {
 /** Never rejects, because on a full disk the history's own error is more useful. */
 export async function saveImported(
   imported: ImportedFiles,
-  { history, log }: Pick<ImportDeps, 'history' | 'log'>,
+  { history, logger }: Pick<ImportDeps, 'history' | 'logger'>,
 ): Promise<void> {
   await imported.save(history.offset()).catch((error: unknown) => {
-    log.warn({ err: error }, 'cannot save which transcripts were imported');
+    logger.warn({ err: error }, 'cannot save which transcripts were imported');
   });
 }

@@ -4,14 +4,14 @@ import { httpPlugin } from '@aepkit/endpoint';
 import { startPlugins, type TestEndpoint } from '@aepkit/endpoint/testing';
 import type { WireEvent } from '@aepkit/envelope';
 import { historyStore } from '@aepkit/history/storage';
-import type { Log } from '@aepkit/plugin';
-import { buildSession, buildWire, tempDir, watchLog } from '@aepkit/testkit';
+import type { Logger } from '@aepkit/plugin';
+import { buildSession, buildWire, tempDir, watchLogger } from '@aepkit/testkit';
 import { expect, it } from 'vitest';
 
 import { followPlugin } from '../../../src/follow/index.js';
 
-const start = (settings: Record<string, unknown>, log?: Log) =>
-  startPlugins([httpPlugin, followPlugin], { settings, log, store: historyStore });
+const start = (settings: Record<string, unknown>, logger?: Logger) =>
+  startPlugins([httpPlugin, followPlugin], { settings, logger, store: historyStore });
 
 const ndjson = (events: readonly WireEvent[]) => events.map(({ json }) => `${json}\n`).join('');
 
@@ -58,12 +58,12 @@ it('the collector follows a folder across restarts and rotation, and reads no li
 
 it('a followed log cannot add to the session of another sender, and its bad lines cost only themselves', async () => {
   await using dir = await tempDir();
-  const { log, until, messages } = watchLog();
+  const { logger, until, messages } = watchLogger();
   await mkdir(dir.file('logs'));
   await writeFile(dir.file('logs', 'old.jsonl.gz'), '');
   const collector = await start(
     { data: dir.file('data'), follow: [dir.file('logs')], 'max-event-bytes': 2048 },
-    log,
+    logger,
   );
   const [owned, forged] = buildSession(2, { session: 'of-owner' });
   await collector.emit([owned!.event]);

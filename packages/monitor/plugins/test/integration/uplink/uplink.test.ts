@@ -7,9 +7,9 @@ import { startPlugins, type TestEndpoint } from '@aepkit/endpoint/testing';
 import type { Capture, WireEvent } from '@aepkit/envelope';
 import { HISTORY, historyStore } from '@aepkit/history/storage';
 import { backupData, restoreData } from '@aepkit/history/storage/maintenance';
-import type { Log, Plugin } from '@aepkit/plugin';
+import type { Logger, Plugin } from '@aepkit/plugin';
 import { gate } from '@aepkit/taxonomy';
-import { buildWire, reservePort, type TempDir, tempDir, watchLog } from '@aepkit/testkit';
+import { buildWire, reservePort, type TempDir, tempDir, watchLogger } from '@aepkit/testkit';
 import { afterEach, beforeEach, expect, it, onTestFinished, vi } from 'vitest';
 
 import { apiPlugin, historyApiPlugin, retentionPlugin } from '../../../src/core/index.js';
@@ -33,8 +33,12 @@ afterEach(async () => {
   await dir.remove();
 });
 
-async function start(plugins: readonly Plugin[], settings: Record<string, unknown>, log?: Log) {
-  const collector = await startPlugins(plugins, { settings, log, store: historyStore });
+async function start(
+  plugins: readonly Plugin[],
+  settings: Record<string, unknown>,
+  logger?: Logger,
+) {
+  const collector = await startPlugins(plugins, { settings, logger, store: historyStore });
   running.push(collector);
   return collector;
 }
@@ -42,9 +46,9 @@ async function start(plugins: readonly Plugin[], settings: Record<string, unknow
 const startCentral = (values: object = {}) =>
   start(COMMON, { data: dir.file('central'), 'token-file': dir.file('tokens'), ...values });
 
-function startLaptop(uplink: string, values: object = {}, log?: Log) {
+function startLaptop(uplink: string, values: object = {}, logger?: Logger) {
   const settings = { data: dir.file('laptop'), uplink, 'uplink-token-file': dir.file('token') };
-  return start([...COMMON, retentionPlugin, uplinkPlugin], { ...settings, ...values }, log);
+  return start([...COMMON, retentionPlugin, uplinkPlugin], { ...settings, ...values }, logger);
 }
 
 async function ask<Answer>(collector: TestEndpoint, path: string, body?: object): Promise<Answer> {
@@ -186,8 +190,8 @@ it('the central collector can answer a readable permission prompt, also after it
 
 it('a laptop warns if the central collector rejects its WebSocket for answers', async () => {
   const central = await startCentral();
-  const { log, until } = watchLog();
-  await startLaptop(central.url, { ...ANSWERS, 'uplink-token': `wrong-${TOKEN}` }, log);
+  const { logger, until } = watchLogger();
+  await startLaptop(central.url, { ...ANSWERS, 'uplink-token': `wrong-${TOKEN}` }, logger);
   expect(await until(/rejects the WebSocket/)).toEqual({ uplink: `${central.url}/` });
 });
 

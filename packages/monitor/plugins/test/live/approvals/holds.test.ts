@@ -1,5 +1,5 @@
 import { loadAgent } from '@aepkit/agents';
-import { SILENT_LOG } from '@aepkit/endpoint/internal';
+import { SILENT_LOGGER } from '@aepkit/endpoint/internal';
 import { buildEvent } from '@aepkit/testkit';
 import { fakeClock } from '@aepkit/testkit/fake-clock';
 import { expect, it } from 'vitest';
@@ -19,7 +19,7 @@ async function createHolds(heldBy = 'us') {
   const request = wire.event;
   const sessions = createSessions({ hookIngest: { add: async (_, create) => create(adapter) } });
   const history = { sessions: () => [name], event: () => wire } as unknown as RequestHistory;
-  const holds = new Holds(sessions.open(name), { history, instance: 'us', log: SILENT_LOG });
+  const holds = new Holds(sessions.open(name), { history, instance: 'us', logger: SILENT_LOGGER });
   const command = buildEvent({ subject: request.id, data: { answer: { option: 'deny' } } });
   return {
     clock,

@@ -2,7 +2,7 @@ import { createServer } from 'node:http';
 import { PassThrough } from 'node:stream';
 
 import { loadAgent } from '@aepkit/agents';
-import { SILENT_LOG } from '@aepkit/endpoint/internal';
+import { SILENT_LOGGER } from '@aepkit/endpoint/internal';
 import { buildEvent, tick } from '@aepkit/testkit';
 import { needs } from '@aepkit/testkit/system';
 import { expect, it, onTestFinished, vi } from 'vitest';
@@ -36,7 +36,7 @@ async function connect({ runs = true } = {}) {
     hookIngest: { take: vi.fn(() => []) },
     reconciler: { catchUp: vi.fn() },
     ignored: { add: vi.fn() },
-    log: SILENT_LOG,
+    logger: SILENT_LOGGER,
   };
   const part = new ServerPrompts(session, deps as never);
   onTestFinished(() => {

@@ -3,7 +3,7 @@ import { fakeService, startPlugins } from '@aepkit/endpoint/testing';
 import type { History } from '@aepkit/history';
 import { HISTORY } from '@aepkit/history/storage';
 import { definePlugin, type Notices } from '@aepkit/plugin';
-import { buildWire, tick, watchLog } from '@aepkit/testkit';
+import { buildWire, tick, watchLogger } from '@aepkit/testkit';
 import { fakeClock } from '@aepkit/testkit/fake-clock';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 
@@ -71,7 +71,7 @@ async function start(settings: Record<string, number>) {
 
   const live = fakeLiveSessions();
   const pauses = { canAsk: vi.fn(() => true), ask: vi.fn<Pauses['ask']>(), describe: vi.fn() };
-  const { log, messages } = watchLog();
+  const { logger, messages } = watchLogger();
   const added = vi.fn<Notices['add']>().mockResolvedValue();
   const endpoint = await startPlugins(
     [
@@ -92,7 +92,7 @@ async function start(settings: Record<string, number>) {
       ),
       guardrailsPlugin,
     ],
-    { settings, log },
+    { settings, logger },
   );
   onTestFinished(() => endpoint.close());
 

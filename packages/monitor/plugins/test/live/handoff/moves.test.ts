@@ -1,7 +1,7 @@
 import { OWNER } from '@aepkit/access';
 import { adapter as claude } from '@aepkit/adapters/claude-code';
 import { transcriptStep, unannouncedPromptEvent } from '@aepkit/adapters/kit';
-import { SILENT_LOG } from '@aepkit/endpoint/internal';
+import { SILENT_LOGGER } from '@aepkit/endpoint/internal';
 import { expect, it, vi } from 'vitest';
 
 import { Moves } from '../../../src/live/handoff/moves.js';
@@ -38,7 +38,7 @@ function createStage(activities: { old?: Activity; new?: Activity } = {}) {
   ];
   const history = { sessions: fakeSessions(() => summaries), mark: vi.fn() };
   const start = () => Object.assign(sessions.set(NEW).tracker!, { saved: { levels: {} } });
-  return { adapter, stored, start, moves: new Moves({ sessions, history, log: SILENT_LOG }) };
+  return { adapter, stored, start, moves: new Moves({ sessions, history, logger: SILENT_LOGGER }) };
 }
 
 it('a move waits for the new session, and is recorded once', async () => {

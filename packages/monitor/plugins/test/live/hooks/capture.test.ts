@@ -3,7 +3,7 @@ import { join } from 'node:path';
 
 import { fakeService } from '@aepkit/endpoint/testing';
 import { createId } from '@aepkit/envelope';
-import { watchLog } from '@aepkit/testkit';
+import { watchLogger } from '@aepkit/testkit';
 import { expect, it } from 'vitest';
 
 import { PROGRAM } from '../../../src/live/index.js';
@@ -28,8 +28,8 @@ it.for([{ 'capture-category': ['tool=all'] }, { hold: ['soon'] }])(
 );
 
 it('a variable in redact-env that is not set is reported', async () => {
-  const { log, messages } = watchLog();
-  await using _ = await startLive({ 'redact-env': ['AEPKIT_NOT_SET', 'PATH'] }, { log });
+  const { logger, messages } = watchLogger();
+  await using _ = await startLive({ 'redact-env': ['AEPKIT_NOT_SET', 'PATH'] }, { logger });
   expect(messages.map(([, info]) => info)).toEqual([{ variable: 'AEPKIT_NOT_SET' }]);
 });
 

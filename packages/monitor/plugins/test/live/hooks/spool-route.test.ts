@@ -3,7 +3,7 @@ import { cp, mkdir, writeFile } from 'node:fs/promises';
 
 import { adapter as claudeCode } from '@aepkit/adapters/claude-code';
 import { hasLines, openSpool } from '@aepkit/spool';
-import { reservePort, tempDir, watchLog } from '@aepkit/testkit';
+import { reservePort, tempDir, watchLogger } from '@aepkit/testkit';
 import { expect, it, onTestFinished } from 'vitest';
 
 import { readCalls, startLive } from '../support.js';
@@ -109,8 +109,8 @@ it('a collector runs although its spool is unusable, and leaves other spools alo
   const other = await openSpool({ path: spoolOf(port - 1) });
   await other.append(toLines(records.slice(0, 1)));
 
-  const { log, until } = watchLog();
-  await using live = await startLive(settings, { log });
+  const { logger, until } = watchLogger();
+  await using live = await startLive(settings, { logger });
   await until(/cannot drain the spool/);
   expect((await live.call('GET /healthz')).status).toBe(200);
   expect((await other.stats()).lines).toBe(1);

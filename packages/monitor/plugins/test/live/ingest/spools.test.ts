@@ -1,4 +1,4 @@
-import type { Log } from '@aepkit/plugin';
+import type { Logger } from '@aepkit/plugin';
 import { hasLines, openSpool } from '@aepkit/spool';
 import { tempDir } from '@aepkit/testkit';
 import { describe, expect, it } from 'vitest';
@@ -8,10 +8,10 @@ import { HookSpools, spoolFolders } from '../../../src/live/ingest/spools.js';
 
 const TAKEN: BatchResult = { events: [], known: 0, rejected: [] };
 
-function createLog(): { log: Log; logged: [string, object][] } {
+function createLog(): { logger: Logger; logged: [string, object][] } {
   const logged: [string, object][] = [];
   const write = (info: object, message: string): void => void logged.push([message, info]);
-  return { log: { info: write, warn: write, error: write, debug: write }, logged };
+  return { logger: { info: write, warn: write, error: write, debug: write }, logged };
 }
 
 describe('hook calls that wait', () => {
@@ -19,12 +19,16 @@ describe('hook calls that wait', () => {
     await using dir = await tempDir();
     const path = dir.file('s');
     const got: unknown[] = [];
-    const { log } = createLog();
+    const { logger } = createLog();
     const takeAll = (records: readonly unknown[]): Promise<BatchResult> => {
       got.push(...records);
       return Promise.resolve(TAKEN);
     };
-    const early = new HookSpools([path], { onLost: () => undefined, hookIngest: { takeAll }, log });
+    const early = new HookSpools([path], {
+      onLost: () => undefined,
+      hookIngest: { takeAll },
+      logger,
+    });
     await early.flush();
     expect(hasLines(path)).toBe(false);
     const spool = await openSpool({ path });
@@ -32,7 +36,11 @@ describe('hook calls that wait', () => {
     await expect.poll(() => got).toHaveLength(2);
     await early.close();
     await spool.append([{ text: '3' }]);
-    const late = new HookSpools([path], { onLost: () => undefined, hookIngest: { takeAll }, log });
+    const late = new HookSpools([path], {
+      onLost: () => undefined,
+      hookIngest: { takeAll },
+      logger,
+    });
     await late.flush();
     expect(got).toEqual([1, 2, 3]);
     await late.close();
@@ -43,14 +51,14 @@ describe('hook calls that wait', () => {
     const path = dir.file('s');
     const spool = await openSpool({ path });
     await spool.append([{ text: '1' }]);
-    const { log, logged } = createLog();
+    const { logger, logged } = createLog();
     let tries = 0;
     const takeAll = (): Promise<BatchResult> =>
       (tries += 1) < 4 ? Promise.reject(new Error('the disk is full')) : Promise.resolve(TAKEN);
     const spools = new HookSpools([path], {
       onLost: () => undefined,
       hookIngest: { takeAll },
-      log,
+      logger,
     });
     for (const _try of [2, 3, 4]) await spools.flush();
     await spools.close();
@@ -67,7 +75,7 @@ describe('hook calls that wait', () => {
     await spool.append([{ text: '{"secret"' }]);
     await spool.append([{ text: '2' }]);
     await spool.append([{ text: '3' }]);
-    const { log, logged } = createLog();
+    const { logger, logged } = createLog();
     const got: unknown[] = [];
     const rejected = {
       ...TAKEN,
@@ -88,7 +96,7 @@ describe('hook calls that wait', () => {
           return Promise.resolve(rejected);
         },
       },
-      log,
+      logger,
     });
     await spools.flush();
     await spools.close();
@@ -120,7 +128,7 @@ describe('hook calls that wait', () => {
     const spools = new HookSpools([path], {
       onLost: () => undefined,
       hookIngest: { takeAll: () => Promise.reject(new Error('never')) },
-      log: createLog().log,
+      logger: createLog().logger,
     });
     expect(await spools.countByAgent()).toEqual(new Map([['codex', 1]]));
     const order: number[] = [];

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 
 import { OWNER } from '@aepkit/access';
 import { findProject } from '@aepkit/agents/installation/repository';
-import { SILENT_LOG } from '@aepkit/endpoint/internal';
+import { SILENT_LOGGER } from '@aepkit/endpoint/internal';
 import { sourceUri } from '@aepkit/envelope';
 import { HubError } from '@aepkit/hub';
 import { buildWire } from '@aepkit/testkit';
@@ -104,7 +104,7 @@ function createRecorder(folder: string, members: object = {}) {
     history,
     createAdapter,
     host: 'box',
-    log: SILENT_LOG,
+    logger: SILENT_LOGGER,
   } as never);
   const levels = { ceiling: 'full', ceilings: {} } as const;
   const moveTo = (to: string) =>

@@ -2,7 +2,7 @@ import { readFile } from 'node:fs/promises';
 
 import type { Replies, TerminalInput } from '@aepkit/adapters/kit';
 import { identifyProcess } from '@aepkit/agents/process';
-import { watchLog } from '@aepkit/testkit';
+import { watchLogger } from '@aepkit/testkit';
 import { describe, expect, it, vi } from 'vitest';
 
 import { type Channel, findChannel, type Recipient } from '../../../src/live/replies/channels.js';
@@ -18,12 +18,12 @@ function createStage(replies: Replies, { isListening = false, name = NAME } = {}
   const terminal = { isGone: false };
   const pane = fakePane({ readState: () => 'idle' });
   const typist = new Typist(() => Promise.resolve(terminal.isGone ? undefined : pane));
-  const { log, messages } = watchLog();
+  const { logger, messages } = watchLogger();
   const session = live.set(name);
   if (isListening) plugins.listening.add(name.session);
   const find = (state: Partial<Recipient> = {}) => {
     const recipient = { name, replies, isWorking: false, isInterrupted: false, ...state };
-    return findChannel({ session, typist, log }, recipient);
+    return findChannel({ session, typist, logger }, recipient);
   };
   const open = async (...all: Parameters<typeof find>) => (await find(...all)) as Channel;
   return { live, plugins, terminal, typist, messages, find, open };

@@ -65,7 +65,7 @@ function createStage() {
         world.file = started.saved === undefined ? [] : [started.saved];
         return Promise.resolve();
       },
-      log: { info: ignore, warn: ignore, error: ignore, debug: ignore },
+      logger: { info: ignore, warn: ignore, error: ignore, debug: ignore },
     });
     for (const entry of world.file) started.load(entry);
     started.recover();

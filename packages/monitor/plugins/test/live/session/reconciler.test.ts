@@ -2,7 +2,7 @@ import { hostname } from 'node:os';
 
 import { loadAgent } from '@aepkit/agents';
 import { identifyProcess } from '@aepkit/agents/process';
-import { SILENT_LOG } from '@aepkit/endpoint/internal';
+import { SILENT_LOGGER } from '@aepkit/endpoint/internal';
 import { buildWire } from '@aepkit/testkit';
 import { fakeClock } from '@aepkit/testkit/fake-clock';
 import { expect, it, vi } from 'vitest';
@@ -31,7 +31,7 @@ async function load(host = hostname()) {
     state: { open: () => ({ value: { host, sessions: [saved] }, onForget: vi.fn(), save }) },
     flushSpools: () => Promise.resolve(),
     checkRequests: () => [],
-    log: SILENT_LOG,
+    logger: SILENT_LOGGER,
   } as unknown as ReconcilerDeps & TrackersDeps;
   const trackers = await Trackers.open(liveDeps);
   const reconciler = new Reconciler({ ...liveDeps, trackers });

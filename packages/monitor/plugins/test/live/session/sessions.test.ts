@@ -1,4 +1,4 @@
-import { buildEvent, tick, watchLog } from '@aepkit/testkit';
+import { buildEvent, tick, watchLogger } from '@aepkit/testkit';
 import { describe, expect, it, vi } from 'vitest';
 
 import type { HookIngest } from '../../../src/live/ingest/ingest.js';
@@ -51,9 +51,9 @@ describe('the limit of 256 sessions', () => {
 describe('recovery', () => {
   function createRecovering(first: SessionPart['recover'] = () => undefined) {
     const steps: string[] = [];
-    const { log, messages } = watchLog();
+    const { logger, messages } = watchLogger();
     const add = () => Promise.resolve([]).finally(() => steps.push('claim'));
-    const live = fakeLiveSessions({ log, hookIngest: { add } });
+    const live = fakeLiveSessions({ logger, hookIngest: { add } });
     live.addPart({
       create: () => ({ recover: first }),
       commands: { accepts: () => ['control.cancel'], decide: () => undefined },

@@ -7,7 +7,7 @@ import { type AgentKey, createProof, PROOF_PATH } from '@aepkit/emitter/internal
 import { fakeService, startPlugins } from '@aepkit/endpoint/testing';
 import { DATA_FOLDER } from '@aepkit/history/storage';
 import { definePlugin, json } from '@aepkit/plugin';
-import { tempDir, watchLog } from '@aepkit/testkit';
+import { tempDir, watchLogger } from '@aepkit/testkit';
 import { needs } from '@aepkit/testkit/system';
 import { expect, it, onTestFinished, vi } from 'vitest';
 
@@ -30,13 +30,13 @@ async function createStage() {
   const dir = await tempDir();
   onTestFinished(() => dir.remove());
   const file = dir.file('hook', 'agent-key');
-  const { log, messages } = watchLog();
+  const { logger, messages } = watchLogger();
   return {
     dir,
     file,
     messages,
     start: () =>
-      startPlugins([fakeService(DATA_FOLDER, dir.path), localAgentsPlugin, whoAmI], { log }),
+      startPlugins([fakeService(DATA_FOLDER, dir.path), localAgentsPlugin, whoAmI], { logger }),
     readKey: async () => JSON.parse(await readFile(file, 'utf8')) as AgentKey,
   };
 }

@@ -3,7 +3,7 @@ import { AGENTS } from '@aepkit/agents';
 import { fakeService, startPlugins } from '@aepkit/endpoint/testing';
 import { type AepEvent, createId, type WireEvent } from '@aepkit/envelope';
 import { HISTORY } from '@aepkit/history/storage';
-import { buildEvent, buildWire, tick, watchLog } from '@aepkit/testkit';
+import { buildEvent, buildWire, tick, watchLogger } from '@aepkit/testkit';
 import { fakeClock } from '@aepkit/testkit/fake-clock';
 import { serial } from '@aepkit/utils';
 import { onTestFinished, vi } from 'vitest';
@@ -34,12 +34,12 @@ export function createStage() {
   const store = (wires: readonly WireEvent[]) => events.push(...wires.map(({ event }) => event));
   const world = { isArmed: false, isDiskFull: false, summaries: [] as FakeSummary[] };
   const findTerminal = vi.fn<FindTerminal>(() => Promise.resolve(undefined));
-  const { log, messages } = watchLog();
+  const { logger, messages } = watchLogger();
 
   const inOrder = serial();
   const createLive = () =>
     fakeLiveSessions({
-      log,
+      logger,
       markArmed: (isArmed) => void (world.isArmed = isArmed),
       hookIngest: {
         add: ({ agent }, create) =>
@@ -62,7 +62,7 @@ export function createStage() {
         fakeService(FIND_TERMINAL, findTerminal),
         steeringPlugin,
       ],
-      { log },
+      { logger },
     );
   let endpoint: Awaited<ReturnType<typeof startEndpoint>>;
 

@@ -7,7 +7,7 @@ import { adapter as codex } from '@aepkit/adapters/codex';
 import { adapter as gemini } from '@aepkit/adapters/gemini-cli';
 import type { AdapterDefinition } from '@aepkit/adapters/kit';
 import { loadAgent } from '@aepkit/agents';
-import { SILENT_LOG } from '@aepkit/endpoint/internal';
+import { SILENT_LOGGER } from '@aepkit/endpoint/internal';
 import { createStateStore } from '@aepkit/endpoint/testing';
 import type { AepEvent, Capture, WireEvent } from '@aepkit/envelope';
 import { type History, openHistory } from '@aepkit/history';
@@ -118,7 +118,7 @@ export function createDeps({
     hookIngest,
     history,
     flushSpools: () => Promise.resolve(),
-    log: SILENT_LOG,
+    logger: SILENT_LOGGER,
   };
 }
 
@@ -148,7 +148,7 @@ export async function withMachine<T>(
     agents,
     adapters,
     state: createStateStore(dir.path),
-    log: SILENT_LOG,
+    logger: SILENT_LOGGER,
   };
   const trackers = await Trackers.open(liveDeps);
   const reconciler = new Reconciler({ ...liveDeps, trackers });

@@ -4,7 +4,7 @@ import { startPlugins } from '@aepkit/endpoint/testing';
 import type { WireEvent } from '@aepkit/envelope';
 import { historyStore } from '@aepkit/history/storage';
 import { definePlugin } from '@aepkit/plugin';
-import { buildWire, tempDir, watchLog } from '@aepkit/testkit';
+import { buildWire, tempDir, watchLogger } from '@aepkit/testkit';
 import { replaceBuiltins } from '@aepkit/testkit/system';
 import { expect, it, onTestFinished, vi } from 'vitest';
 
@@ -77,8 +77,8 @@ it.each([
 ])("with 300 MB free, a limit of %i MB causes %i warnings that it can't fit", async (mb, count) => {
   const statfs = () => Promise.resolve({ bavail: 300, bsize: 2 ** 20, blocks: 1000 });
   replaceBuiltins(promises, { statfs });
-  const { log, messages } = watchLog();
-  const options = { settings: { 'keep-mb': mb }, store: historyStore, log };
+  const { logger, messages } = watchLogger();
+  const options = { settings: { 'keep-mb': mb }, store: historyStore, logger };
   await using _collector = await startPlugins([apiPlugin, retentionPlugin], options);
   expect(messages.filter(([text]) => text.includes('Lower keep-mb'))).toHaveLength(count);
 });

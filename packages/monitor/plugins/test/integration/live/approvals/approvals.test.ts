@@ -3,7 +3,7 @@ import { adapter as claudeCode } from '@aepkit/adapters/claude-code';
 import { adapter as codex } from '@aepkit/adapters/codex';
 import type { Sink } from '@aepkit/binding';
 import { createDispatcher, type Dispatcher } from '@aepkit/client/control';
-import { SILENT_LOG } from '@aepkit/endpoint/internal';
+import { SILENT_LOGGER } from '@aepkit/endpoint/internal';
 import type { AepEvent, Capture, WireEvent } from '@aepkit/envelope';
 import { openHistory } from '@aepkit/history';
 import {
@@ -106,7 +106,7 @@ async function bench(
       return await committed;
     },
   };
-  const hub = createHub({ log, id: 'c', commands: createRouter() });
+  const hub = createHub({ events: log, id: 'c', commands: createRouter() });
   const definitions = [claudeCode, codex];
   const adapters = new Map(
     definitions.map((definition) => [
@@ -120,7 +120,7 @@ async function bench(
   });
   const times = new Map(definitions.map(({ agent }) => [agent, 60_000]));
   const start = (instance = 'c1') => {
-    const shared = { hookIngest, history, instance, log: SILENT_LOG };
+    const shared = { hookIngest, history, instance, logger: SILENT_LOGGER };
     const sessions = createSessions({ ...shared, hub });
     return { sessions, approvals: new Approvals({ ...shared, sessions, times, ...more }) };
   };

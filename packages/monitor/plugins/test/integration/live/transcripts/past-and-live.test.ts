@@ -1,5 +1,5 @@
 import { AGENTS } from '@aepkit/agents';
-import { SILENT_LOG } from '@aepkit/endpoint/internal';
+import { SILENT_LOGGER } from '@aepkit/endpoint/internal';
 import { createStateStore } from '@aepkit/endpoint/testing';
 import type { WireEvent } from '@aepkit/envelope';
 import { openHistory } from '@aepkit/history';
@@ -35,7 +35,7 @@ async function machine(agent: string, variable: string, folder: string) {
   const adapters = new Map([[agent, live]]);
   const hookIngest = new HookIngest({ adapters, history, hub: { ingest } });
   const parts = createDeps({ adapter, history, hookIngest });
-  const place = { state: createStateStore(dir.path), log: SILENT_LOG };
+  const place = { state: createStateStore(dir.path), logger: SILENT_LOGGER };
   const sessions = createSessions({ hookIngest });
   const liveDeps = {
     ...parts,

@@ -2,24 +2,22 @@ import type { BackendOptions, HubOptions } from '@aepkit/hub';
 import { BoundedMap, defined } from '@aepkit/utils';
 
 /** A logger, such as `console` or pino. It never gets a token, a query or an Event's content. */
-export interface Log {
+export interface Logger {
   warn(info: object, message: string): void;
   error(info: object, message: string): void;
   debug(info: object, message: string): void;
 }
 
 /** Otherwise, a wrong logger would only throw once there's a failure to report. */
-export function assertLogger(log: Partial<Log> | null): void {
-  if (log?.warn && log.error && log.debug) return;
-  throw new TypeError(
-    'log must have warn, error and debug, like console or pino. To store Events in a log, pass it as events',
-  );
+export function assertLogger(logger: Partial<Logger> | null): void {
+  if (logger?.warn && logger.error && logger.debug) return;
+  throw new TypeError('logger must have warn, error and debug, like console or pino');
 }
 
 const noop = (): void => undefined;
 
-/** A log that drops everything. */
-export const SILENT_LOG: Readonly<Record<keyof Log | 'info', Log['warn']>> = {
+/** A logger that drops everything. */
+export const SILENT_LOGGER: Readonly<Record<keyof Logger | 'info', Logger['warn']>> = {
   info: noop,
   warn: noop,
   error: noop,
@@ -30,10 +28,10 @@ const REJECTED = 'a request was rejected';
 
 /* eslint-disable no-console -- nobody else would ever see these */
 /**
- * The log of a server that was given none. It leaves out rejected requests, whose senders are told
+ * The logger of a server that was given none. It leaves out rejected requests, whose senders are told
  * the reason. Failures, lost Events and faults in the setup would otherwise go unnoticed.
  */
-export const DEFAULT_LOG: Log = {
+export const DEFAULT_LOGGER: Logger = {
   debug: noop,
   warn(info, message) {
     if (message !== REJECTED) console.warn(info, message);
@@ -55,12 +53,12 @@ const SLOW_MESSAGES = {
  * minute per kind and token. Repeats go to `debug`, and are counted in the next warning's
  * `repeats`.
  */
-export function rejectionLogger(log: Log): NonNullable<BackendOptions['onRejection']> {
+export function rejectionLogger(logger: Logger): NonNullable<BackendOptions['onRejected']> {
   const kinds = new BoundedMap<{ readonly warnedAt: number; repeats: number }>(MAX_KINDS);
   return (binding, { status, error, code, attribute, caller, cause }, principal) => {
     const info = defined({ binding, status, error, code, attribute, caller });
     if (status === 500) {
-      log.error({ ...info, err: cause }, 'a request failed');
+      logger.error({ ...info, err: cause }, 'a request failed');
       return;
     }
     // A stranger can pick any address or attribute name, so those don't make a new kind.
@@ -70,11 +68,11 @@ export function rejectionLogger(log: Log): NonNullable<BackendOptions['onRejecti
     const lastWarning = kinds.get(key);
     if (lastWarning !== undefined && now - lastWarning.warnedAt < WARN_INTERVAL_MS) {
       lastWarning.repeats += 1;
-      log.debug(info, REJECTED);
+      logger.debug(info, REJECTED);
       return;
     }
     kinds.set(key, { warnedAt: now, repeats: 0 });
-    log.warn(defined({ ...info, repeats: lastWarning?.repeats }), REJECTED);
+    logger.warn(defined({ ...info, repeats: lastWarning?.repeats }), REJECTED);
   };
 }
 
@@ -82,7 +80,7 @@ export function rejectionLogger(log: Log): NonNullable<BackendOptions['onRejecti
  * Creates a logger that names slow consumers. In a minute, it warns once per connection and
  * outcome, and at most 20 times in all. `dropped` is the connection's total so far.
  */
-export function slowConsumerLogger(log: Log): NonNullable<HubOptions['onSlowConsumer']> {
+export function slowConsumerLogger(logger: Logger): NonNullable<HubOptions['onSlowConsumer']> {
   const warned = new Set<string>();
   let startedAt = -Infinity;
   return ({ id: connection, principal, origin, dropped, queuedBytes }, outcome) => {
@@ -95,6 +93,6 @@ export function slowConsumerLogger(log: Log): NonNullable<HubOptions['onSlowCons
     if (warned.has(key) || warned.size >= MAX_SLOW_WARNINGS) return;
     warned.add(key);
     const info = defined({ caller: principal.name, origin, connection, dropped, queuedBytes });
-    log.warn(info, SLOW_MESSAGES[outcome]);
+    logger.warn(info, SLOW_MESSAGES[outcome]);
   };
 }
