@@ -25,7 +25,7 @@ const linesOf = (batch) =>
 async function fillStore(megabytes, files) {
   const path = join(createHome(), 'events');
   const pageSizes = files === undefined ? {} : { maxFileBytes: (megabytes * 1e6) / files };
-  const log = await openFileLog({ path, maxBytes: MAX_MB * 1e6, bytes: 1, pageSizes });
+  const log = await openFileLog({ path, maxBytes: MAX_MB * 1e6, bufferBytes: 1, pageSizes });
   for (const batch of range(Math.ceil((megabytes * 1e6) / BATCH_BYTES))) {
     await log.append(linesOf(batch).map((json) => ({ json, event: JSON.parse(json) })));
   }

@@ -26,9 +26,9 @@ export const relayStore = defineStore({
     ),
   },
   tokenFiles: (values) => ({ ownerToken: values['owner-token'] }),
-  open({ buffer: perSession, 'buffer-bytes': bytes, sessions }) {
+  open({ buffer: perSession, 'buffer-bytes': maxBytes, sessions: maxSessions }) {
     // Our bindings decode each Event separately, so no text keeps a whole batch in memory.
-    const buffer = new ReplayBuffer({ perSession, bytes, sessions, copy: false });
+    const buffer = new ReplayBuffer({ perSession, maxBytes, maxSessions, copy: false });
     return { id: createId(), events: memoryLog(buffer) };
   },
 });

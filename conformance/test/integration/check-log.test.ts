@@ -58,7 +58,7 @@ it.each([
   ['files', openFileLog, [...SHARED, ...ROUTER]],
   [
     'files, with a small buffer,',
-    ({ path }: { path: string }) => openFileLog({ path, perSession: 100, bytes: 100_000 }),
+    ({ path }: { path: string }) => openFileLog({ path, buffer: 100, bufferBytes: 100_000 }),
     [...SHARED, ...ROUTER],
   ],
   ['SQLite', openHistory, [...SHARED, ...ROUTER]],

@@ -49,7 +49,7 @@ export interface EndpointOptions {
 /** Starts an endpoint on a free port of loopback. */
 export async function endpoint(options: EndpointOptions = {}): Promise<Endpoint> {
   const memory = memoryLog(
-    new ReplayBuffer({ perSession: 100, sessions: 100, bytes: 64 * 1024 * 1024 }),
+    new ReplayBuffer({ perSession: 100, maxSessions: 100, maxBytes: 64 * 1024 * 1024 }),
   );
   const log = options.log?.(memory) ?? memory;
   const kept: string[] = [];

@@ -53,7 +53,7 @@ it.each<[string, (hub: Hub, cursor: string) => Promise<string>]>([
   ['has a malformed checkpoint', async (_, cursor) => `${cursor}~x`],
   ['lies ahead', async (_, cursor) => `${cursor}9`],
 ])('a cursor that %s is refused, and from applies', async (_, spoil) => {
-  const hub = createHub({ events: memoryLog(new ReplayBuffer({ sessions: 1 })) });
+  const hub = createHub({ events: memoryLog(new ReplayBuffer({ maxSessions: 1 })) });
   const cursor = await spoil(hub, await takeCursor(hub));
   await emit(hub, 'stored');
   const { sessions, cursors } = await subscribe(hub, { from: 'all', cursor });
@@ -64,7 +64,7 @@ it.each([
   ['', [], 'abc'],
   [' and a gap, once one is evicted', [''], 'abcd'],
 ])('a cursor gets the three sessions that fit%s', async (_, gaps, missed) => {
-  const hub = createHub({ events: memoryLog(new ReplayBuffer({ sessions: 3 })) });
+  const hub = createHub({ events: memoryLog(new ReplayBuffer({ maxSessions: 3 })) });
   await emit(hub, 'before');
   const cursor = await takeCursor(hub);
   for (const session of missed) await emit(hub, session);
@@ -362,7 +362,7 @@ it("no cursor is sent for Events that the log has, but the hub hasn't delivered 
 });
 
 it('all comes by arrival, after a cursor from which it can be resumed without a gap', async () => {
-  const hub = createHub({ events: memoryLog(new ReplayBuffer({ sessions: 2 })) });
+  const hub = createHub({ events: memoryLog(new ReplayBuffer({ maxSessions: 2 })) });
   await emit(hub, 'evicted');
   for (const [seq, session] of ['a', 'b', 'a'].entries()) {
     await emit(hub, session, { id: `e${seq}`, seq });
@@ -381,7 +381,7 @@ it.each([
   ['has yet to send', 2, true],
   ['has sent', 1, false],
 ])('a replay of all has a gap only if eviction takes what it %s', async (_, evictions, hasGap) => {
-  const log = memoryLog(new ReplayBuffer({ sessions: 3, chunk: 1 }));
+  const log = memoryLog(new ReplayBuffer({ maxSessions: 3, chunk: 1 }));
   const append = (session: string) => log.append([buildWire({ id: session, session })]);
   for (const session of ['old', 'a', 'b', 'c']) await append(session);
   const chunks = replayRemaining(log, 0, log.offset(), { skipEvicted: true });

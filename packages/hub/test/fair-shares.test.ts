@@ -95,7 +95,7 @@ it("consumers that don't read hold up no other replay of their sender", async ()
 });
 
 it('a command that is too large for a log in memory is not delivered', async () => {
-  const log = memoryLog(new ReplayBuffer({ bytes: 10_000 }));
+  const log = memoryLog(new ReplayBuffer({ maxBytes: 10_000 }));
   const hub = createHub({ events: log, commands: createRouter() });
   const agent = peer();
   hub.connect({ sink: new TestSink(), principal: agent.principal, peer: agent });

@@ -182,7 +182,7 @@ describe('a hub on a log in memory', () => {
   });
 
   it('hub sends the gap marker of a completely evicted session before its next Event', async () => {
-    const hub = createHub({ events: memoryLog(new ReplayBuffer({ sessions: 1 })), id: 'relay' });
+    const hub = createHub({ events: memoryLog(new ReplayBuffer({ maxSessions: 1 })), id: 'relay' });
     await hub.ingest(buildSession(3, { session: 'old' }), POST);
     await hub.ingest(buildSession(1, { session: 'new' }), POST);
     const sink = new TestSink();

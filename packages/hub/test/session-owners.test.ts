@@ -16,7 +16,7 @@ const TAKEN = { code: 'session-taken' };
 it.each(['s1', 'long'.repeat(40)])(
   'a session belongs to its first sender, even after its Events were evicted',
   async (session) => {
-    const hub = createHub({ events: memoryLog(new ReplayBuffer({ sessions: 1 })) });
+    const hub = createHub({ events: memoryLog(new ReplayBuffer({ maxSessions: 1 })) });
     await hub.ingest([event(session)], from('ada'));
     await hub.ingest([event('other')], from('kim'));
     await expect(hub.ingest([event('new'), event(session)], from('kim'))).rejects.toMatchObject({

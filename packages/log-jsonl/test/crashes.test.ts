@@ -145,7 +145,7 @@ describe('a power failure', () => {
 
 describe.each([
   ['in the buffer', {}],
-  ['beyond the buffer', { bytes: 1 }],
+  ['beyond the buffer', { bufferBytes: 1 }],
 ])('damage %s', (_, options) => {
   /** Stores three batches of three Events, and then changes some of their twelve lines. */
   async function damage(change: (lines: string[]) => string[]) {

@@ -24,7 +24,7 @@ async function find(log: FileLog, hint: ReplayHint, from = FROM_START) {
 async function store(attributes: readonly object[], { where = 'in a file', pageRows = 256 } = {}) {
   const { open, path } = await setup();
   const onError = vi.fn();
-  const options = { bytes: 1, pageSizes: { pageRows }, onError };
+  const options = { bufferBytes: 1, pageSizes: { pageRows }, onError };
   const first = await open(options);
   await first.append(attributes.map((each, seq) => event(seq, each)));
   if (where === 'in memory') return { log: first, path, onError };
@@ -141,7 +141,7 @@ describe('after random kills, deletions and damage', () => {
     const scenario = [fc.array(rounds, { maxLength: 6 }), fc.constantFrom(1, 5000)] as const;
     const property = fc.asyncProperty(...scenario, async (steps, bytes) => {
       const pageSizes = { minFileBytes: 1, blockBytes: 800, pageRows: 2 };
-      const options = { bytes, pageSizes, maxBytes: 12_000 };
+      const options = { bufferBytes: bytes, pageSizes, maxBytes: 12_000 };
       const folder = await setup();
       let log = await folder.open(options);
       let count = 0;

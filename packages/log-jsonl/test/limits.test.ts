@@ -65,7 +65,7 @@ describe('a lower size limit', () => {
 
   it('goes on deleting in small steps, and keeps the bookmarks', async () => {
     const { open } = await setupLargeFile();
-    const log = await open({ maxBytes: 80_000, bytes: 1 });
+    const log = await open({ maxBytes: 80_000, bufferBytes: 1 });
     await fill(log, 12, 14);
     expect(await read(log)).toEqual(['gap', ...range(7, 14)]);
     await log.close();
@@ -98,7 +98,7 @@ describe('a lower size limit', () => {
     const { open } = await setupLargeFile();
     fillDiskOnce();
     const onError = vi.fn();
-    const log = await open({ maxBytes: 135_000, bytes: 1, onError });
+    const log = await open({ maxBytes: 135_000, bufferBytes: 1, onError });
     await fill(log, 12, 14);
     expect([await read(log), onError.mock.calls]).toMatchObject([
       range(0, 14),

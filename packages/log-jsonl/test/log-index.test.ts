@@ -26,7 +26,7 @@ import { Segments } from '../src/segments.js';
 import { countScans, event, padded, range, sender, setup } from './support.js';
 
 /** Only the index can answer, since the buffer holds nothing. */
-const UNCACHED = { bytes: 1 };
+const UNCACHED = { bufferBytes: 1 };
 const ADA = sender('ada');
 const ONLY_S1 = { sessions: new Set(['s1']) };
 
@@ -247,7 +247,7 @@ it('a replay by position is sorted, has commands after their anchors, and ends a
 });
 
 it('a replay by position has a marker only if the next Event is beyond its reach', async () => {
-  const log = await (await setup()).open({ perSession: 3 });
+  const log = await (await setup()).open({ buffer: 3 });
   expect(await replay(log, after(1))).toEqual(['unknown']);
   await log.append([event(3), event(4)]);
   expect(await replay(log, after(1))).toEqual(['gap until 3', 3, 4]);

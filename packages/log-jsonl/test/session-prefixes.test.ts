@@ -29,7 +29,7 @@ async function fill() {
 it.each(['in memory', 'in a file'])('an index %s finds a prefix without a scan', async (where) => {
   const store = await fill();
   let { log } = store;
-  if (where === 'in a file') log = await log.close().then(() => store.open({ bytes: 1 }));
+  if (where === 'in a file') log = await log.close().then(() => store.open({ bufferBytes: 1 }));
   const scans = vi.spyOn(Segments.prototype, 'read');
   onTestFinished(() => scans.mockRestore());
 

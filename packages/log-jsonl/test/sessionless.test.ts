@@ -28,7 +28,7 @@ it('a replay from the files passes over Events without a session', async () => {
   await before.append([event(2), heartbeat(40)]);
   await before.close();
   const onError = vi.fn();
-  const log = await open({ bytes: 1, onError });
+  const log = await open({ bufferBytes: 1, onError });
   expect([await read(log), await read(log, 2), await readAll(log)]).toEqual([
     [0, 1, 2],
     [2],
@@ -57,7 +57,7 @@ it("heartbeats don't make a restart forget an upstream's loss", async () => {
     if (number === 20) await before.missed({ session: 's1', epoch: 0, seq: 5 });
   }
   await before.close();
-  const log = await open({ bytes: 800_000 });
+  const log = await open({ bufferBytes: 800_000 });
   const positions = [{ session: 's1', epoch: 0, seq: 0 }];
   const steps = await Array.fromAsync(log.replay({ type: 'positions', positions }, log.offset()));
   expect(steps.flat()).toMatchObject([{ type: 'session-end', gap: true }]);
@@ -86,7 +86,7 @@ it('a last marker that has run into an indented line is a loss', async () => {
 
 it("an Event that the buffer can't take is stored anyway, and a cursor gets it", async () => {
   const { open } = await setup();
-  const before = await open({ perSession: 1, bytes: 100_000 });
+  const before = await open({ buffer: 1, bufferBytes: 100_000 });
   const late = event(0);
   const unanchored = event(0, { id: 'c', type: 'control.cancel', session: 'no', seq: undefined });
   const huge = event(3, { data: { text: 'x'.repeat(200_000) } });

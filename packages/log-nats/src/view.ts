@@ -85,11 +85,11 @@ export class View {
 
   /** @param first the first message that the stream still has */
   constructor(streamId: string, snapshot: Snapshot, first: number, settings: Settings) {
-    const { buffer: perSession, bufferBytes: bytes } = settings;
+    const { buffer: perSession, bufferBytes: maxBytes } = settings;
     this.streamId = streamId;
     this.seq = Math.max(snapshot.windowStart, first) - 1;
     this.losses = new Losses(snapshot.losses);
-    this.buffer = new ReplayBuffer({ perSession, bytes, sessions: Infinity });
+    this.buffer = new ReplayBuffer({ perSession, maxBytes, maxSessions: Infinity });
     this.#windowBytes = settings.windowBytes;
     this.#snapshotSeq = snapshot.seq;
     this.#hasSkipped = this.seq > 0;

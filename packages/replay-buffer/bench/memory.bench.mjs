@@ -7,7 +7,7 @@ import { ReplayBuffer } from '../dist/index.js';
 
 const { say, row, done } = openBench('memory');
 
-const OFF = { perSession: Infinity, sessions: Infinity, bytes: Infinity };
+const OFF = { perSession: Infinity, maxSessions: Infinity, maxBytes: Infinity };
 
 function eventText(session, seq, { bytes = 650, epoch, wide = '' } = {}) {
   const event = {
@@ -113,7 +113,7 @@ measure(
   'sessions evicted whole',
   50_000,
   (i) => eventText(`s${i}`, 0),
-  { ...OFF, sessions: 1, evictedSessions: Infinity },
+  { ...OFF, maxSessions: 1, maxEvictedSessions: Infinity },
   () => size(50_000, 400),
 );
 done();

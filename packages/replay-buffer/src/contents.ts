@@ -12,7 +12,7 @@ import { ForeignEvent, SessionBuffer, type SessionGroup } from './session-buffer
 import type { Owner, StoredEvent } from './stored-event.js';
 import { TypeNames } from './type-names.js';
 
-/** The part of `bytes` reserved for the positions of evicted sessions. */
+/** The part of `maxBytes` reserved for the positions of evicted sessions. */
 const EVICTED_FRACTION = 1 / 8;
 
 /**
@@ -21,7 +21,7 @@ const EVICTED_FRACTION = 1 / 8;
  */
 export class Contents {
   readonly options: ResolvedOptions;
-  /** The part of `options.bytes` that Events may take. */
+  /** The part of `options.maxBytes` that Events may take. */
   readonly maxEventBytes: number;
   /** Buffers by session name. Sources can share a name, so a group has one buffer per source. */
   readonly groups: Map<string, SessionGroup> = new Map<string, SessionGroup>();
@@ -41,10 +41,10 @@ export class Contents {
 
   constructor(options: ResolvedOptions) {
     this.options = options;
-    this.maxEventBytes = options.bytes * (1 - EVICTED_FRACTION);
+    this.maxEventBytes = options.maxBytes * (1 - EVICTED_FRACTION);
     this.evicted = new EvictedSessions({
-      maxSessions: options.evictedSessions,
-      maxBytes: options.bytes * EVICTED_FRACTION,
+      maxSessions: options.maxEvictedSessions,
+      maxBytes: options.maxBytes * EVICTED_FRACTION,
     });
   }
 

@@ -8,7 +8,7 @@ import { ForeignEvent, type SessionBuffer } from './session-buffer.js';
 
 /** Evicts a session if there's no room for another one. */
 export function makeRoomForSession(contents: Contents, sender: string): void {
-  if (contents.recency.size < contents.options.sessions) return;
+  if (contents.recency.size < contents.options.maxSessions) return;
   const idlest = contents.senders.findSessionToReplace(sender);
   if (idlest !== undefined) contents.evictSession(idlest);
 }
@@ -24,7 +24,7 @@ export function makeRoomForEvent(contents: Contents, active: SessionBuffer): voi
     item instanceof ForeignEvent
       ? item.buffer === active && item.share === active.share
       : item === active;
-  while (contents.bytes > contents.options.bytes && active.events.size > 0) {
+  while (contents.bytes > contents.options.maxBytes && active.events.size > 0) {
     const victim = contents.senders.findVictim(isSpared);
     if (victim === undefined) contents.evictLowest(active);
     else evict(contents, victim);
@@ -46,7 +46,7 @@ export function makeRoomForForeign(contents: Contents, event: ForeignEvent, type
 
   const isSpared = (item: Evictable): boolean =>
     item instanceof ForeignEvent ? item === event : item.group === buffer?.group;
-  while (contents.bytes > contents.options.bytes && event.isStored) {
+  while (contents.bytes > contents.options.maxBytes && event.isStored) {
     const victim = contents.senders.findVictim(isSpared) ?? share.foreign.first ?? event;
     const wouldLoseCommand = victim === event && isCommand(type);
     if (wouldLoseCommand && buffer !== undefined && buffer.events.size > 1) {

@@ -8,8 +8,8 @@ import {
 
 const DEFAULT_LIMITS = {
   perSession: 10_000,
-  sessions: 1_000,
-  bytes: /* @__PURE__ */ defaultBufferBytes(),
+  maxSessions: 1_000,
+  maxBytes: /* @__PURE__ */ defaultBufferBytes(),
   chunk: 256,
 };
 const DEFAULT_EVICTED_SESSIONS = 10_000;
@@ -28,13 +28,13 @@ export interface ReplayBufferOptions {
    *
    * @defaultValue 1_000
    */
-  readonly sessions?: number | undefined;
+  readonly maxSessions?: number | undefined;
   /**
    * Maximum memory for the Events and everything stored with them, in bytes.
    *
    * @defaultValue 256 MiB, or a quarter of a smaller heap
    */
-  readonly bytes?: number | undefined;
+  readonly maxBytes?: number | undefined;
   /**
    * Maximum number of {@link Replayed} steps per chunk. A gap marker can make it one more, since
    * it's never separated from the Event that follows it.
@@ -48,7 +48,7 @@ export interface ReplayBufferOptions {
    *
    * @defaultValue 10_000
    */
-  readonly evictedSessions?: number | undefined;
+  readonly maxEvictedSessions?: number | undefined;
   /**
    * Whether `admit` copies each Event's text. Without a copy, a substring keeps the whole original
    * string in memory. `false` is faster, and is safe if each text was decoded separately.
@@ -65,10 +65,10 @@ export type ResolvedOptions = Resolved<ReplayBufferOptions>;
 /** Applies the defaults. Throws a `RangeError` if a limit is invalid. */
 export function resolveOptions(options: ReplayBufferOptions): ResolvedOptions {
   checkOptionsObject(options, '{ perSession: 1000 }');
-  const evictedSessions = options.evictedSessions ?? DEFAULT_EVICTED_SESSIONS;
+  const maxEvictedSessions = options.maxEvictedSessions ?? DEFAULT_EVICTED_SESSIONS;
   return {
     ...resolveLimits(options, DEFAULT_LIMITS),
-    evictedSessions: checkLimit('evictedSessions', evictedSessions, 0),
+    maxEvictedSessions: checkLimit('maxEvictedSessions', maxEvictedSessions, 0),
     copy: options.copy ?? true,
     compact: options.compact ?? true,
   };

@@ -138,7 +138,7 @@ describe('two sources that share a session name', () => {
   });
 
   it('replay sends a marker if one of the sources was evicted completely', () => {
-    const buffer = new ReplayBuffer({ sessions: 2 });
+    const buffer = new ReplayBuffer({ maxSessions: 2 });
     fill(buffer, [5], { source: 'aep://h/1' });
     fill(buffer, [3, 9].slice(0, 1), { source: 'aep://h/2', type: 'session.started' });
     fill(buffer, [9], { source: 'aep://h/2' });
@@ -150,7 +150,7 @@ describe('two sources that share a session name', () => {
 
 describe('a session that was evicted whole', () => {
   const gone = (options = {}) => {
-    const buffer = new ReplayBuffer({ sessions: 1, ...options });
+    const buffer = new ReplayBuffer({ maxSessions: 1, ...options });
     fill(buffer, range(0, 5));
     fill(buffer, [0], { session: 'other' });
     return buffer;
@@ -190,23 +190,23 @@ describe('a session that was evicted whole', () => {
   });
 
   it('buffer forgets evicted sessions in the order of their eviction', () => {
-    const buffer = new ReplayBuffer({ sessions: 1, evictedSessions: 2 });
+    const buffer = new ReplayBuffer({ maxSessions: 1, maxEvictedSessions: 2 });
     for (const session of ['a', 'b', 'c', 'd']) fill(buffer, [0, 1], { session });
     expect(['a', 'b', 'c'].map((session) => words(buffer, at(0, session)))).toEqual([
       '.a~',
       '.b?',
       '.c?',
     ]);
-    expect(words(gone({ evictedSessions: 0 }), at(0))).toBe('.s~');
+    expect(words(gone({ maxEvictedSessions: 0 }), at(0))).toBe('.s~');
   });
 
   it('buffer remembers the last evicted session even if `bytes` is very small', () => {
-    const buffer = gone({ bytes: 3000 });
+    const buffer = gone({ maxBytes: 3000 });
     expect(words(buffer, at(2))).toBe('.s?');
   });
 
   it('replay reports a gap if another source of the name has no Event after the position', () => {
-    const buffer = new ReplayBuffer({ sessions: 2 });
+    const buffer = new ReplayBuffer({ maxSessions: 2 });
     fill(buffer, [0], { source: 'aep://h/2' });
     fill(buffer, [9], { source: 'aep://h/1', type: 'session.started' });
     fill(buffer, [1], { source: 'aep://h/2' });

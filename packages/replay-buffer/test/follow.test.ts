@@ -100,7 +100,7 @@ it('a waiting follower receives Events whatever their admission', async () => {
 });
 
 it('the marker for an evicted session waits for its next Event with a position', async () => {
-  const buffer = new ReplayBuffer({ sessions: 1 });
+  const buffer = new ReplayBuffer({ maxSessions: 1 });
   fill(buffer, range(0, 3));
   fill(buffer, [0], { session: 't' });
   const items = buffer.follow([position(1)]);

@@ -92,7 +92,7 @@ describe('content', () => {
 describe('bounds', () => {
   it('buffer keeps its byte limit with long session names', () => {
     const bytes = 200_000;
-    const buffer = new ReplayBuffer({ bytes });
+    const buffer = new ReplayBuffer({ maxBytes: bytes });
     for (let index = 0; index < 200; index++) {
       fill(buffer, [index], {
         session: `${index}-${'s'.repeat(5000)}`,
@@ -104,7 +104,7 @@ describe('bounds', () => {
 
   it('buffer keeps its byte limit with many sources, owners and commands', () => {
     const bytes = 100_000;
-    const buffer = new ReplayBuffer({ bytes });
+    const buffer = new ReplayBuffer({ maxBytes: bytes });
     for (let index = 0; index < 300; index++) {
       fill(buffer, [index], { source: `aep://h/owner/${index}` });
       buffer.admit(command({ source: `aep://h/sender/${index}` }));
@@ -116,10 +116,10 @@ describe('bounds', () => {
   it('buffer works with the smallest limits', () => {
     const buffer = new ReplayBuffer({
       perSession: 1,
-      sessions: 1,
-      bytes: 1,
+      maxSessions: 1,
+      maxBytes: 1,
       chunk: 1,
-      evictedSessions: 0,
+      maxEvictedSessions: 0,
     });
     fill(buffer, range(0, 9));
     buffer.admit(command());
@@ -136,7 +136,7 @@ describe('bounds', () => {
   });
 
   it('replay throws if it refers to an evicted Event', () => {
-    const buffer = new ReplayBuffer({ sessions: 1, chunk: 1 });
+    const buffer = new ReplayBuffer({ maxSessions: 1, chunk: 1 });
     fill(buffer, range(0, 3));
     const readers = range(0, 4).map(() => buffer.replay(ALL, buffer.offset));
     for (const reader of readers) reader.next();

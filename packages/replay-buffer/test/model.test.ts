@@ -77,9 +77,9 @@ const action = fc.oneof(
 
 const options = fc.record({
   perSession: fc.constantFrom(1, 2, 3, 5, Infinity),
-  sessions: fc.constantFrom(1, 2, 3, 4, Infinity),
-  bytes: fc.constantFrom(4000, 8000, 15_000, Infinity),
-  evictedSessions: fc.constantFrom(0, 1, 2, 100),
+  maxSessions: fc.constantFrom(1, 2, 3, 4, Infinity),
+  maxBytes: fc.constantFrom(4000, 8000, 15_000, Infinity),
+  maxEvictedSessions: fc.constantFrom(0, 1, 2, 100),
   copy: fc.boolean(),
 });
 

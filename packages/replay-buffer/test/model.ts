@@ -48,7 +48,7 @@ const cmp = (a: Pair, b: Pair) =>
  */
 export class Model {
   readonly #options: Resolved<
-    Pick<ReplayBufferOptions, 'perSession' | 'sessions' | 'bytes' | 'evictedSessions'>
+    Pick<ReplayBufferOptions, 'perSession' | 'maxSessions' | 'maxBytes' | 'maxEvictedSessions'>
   >;
   held: Held[] = [];
   /** The oldest write comes first. */
@@ -61,7 +61,7 @@ export class Model {
 
   constructor(
     options: Resolved<
-      Pick<ReplayBufferOptions, 'perSession' | 'sessions' | 'bytes' | 'evictedSessions'>
+      Pick<ReplayBufferOptions, 'perSession' | 'maxSessions' | 'maxBytes' | 'maxEvictedSessions'>
     >,
   ) {
     this.#options = options;
@@ -105,13 +105,13 @@ export class Model {
       .flatMap((buffer) => this.sequenced(buffer))
       .sort((a, b) => cmp(b, a) || a.buffer!.born - b.buffer!.born);
     const cost = wire.json.length + EVENT_OVERHEAD_BYTES + foreignBytes(wire.event);
-    if (cost > this.#options.bytes * 0.875) return 'unbuffered';
+    if (cost > this.#options.maxBytes * 0.875) return 'unbuffered';
     const one: Held = { epoch: 0, seq: 0, buffer: undefined, ...anchor, wire, order };
     this.held.push(one);
     if (this.#foreign(one.buffer).length > this.#options.perSession) {
       this.#drop(this.#foreign(one.buffer)[0]!);
     }
-    while (this.bytes > this.#options.bytes && this.held.includes(one)) {
+    while (this.bytes > this.#options.maxBytes && this.held.includes(one)) {
       const other = this.buffers.find((buffer) => buffer.session !== session);
       if (other !== undefined) {
         this.#evictWhole(other);
@@ -144,7 +144,7 @@ export class Model {
         EVENT_OVERHEAD_BYTES +
         SESSION_OVERHEAD_BYTES +
         2 * (session.length + source.length) >
-      this.#options.bytes * 0.875
+      this.#options.maxBytes * 0.875
     ) {
       if (buffer === undefined) this.#remember(session, source, place);
       else {
@@ -159,7 +159,7 @@ export class Model {
   }
 
   #createBuffer({ event: { source, type } }: WireEvent, session: string, place: Pair): Buffer {
-    if (this.buffers.length >= this.#options.sessions) this.#evictWhole(this.buffers[0]!);
+    if (this.buffers.length >= this.#options.maxSessions) this.#evictWhole(this.buffers[0]!);
     const known = this.gone.find((each) => each.session === session && each.source === source);
     this.gone = this.gone.filter((each) => each !== known);
     return {
@@ -176,7 +176,7 @@ export class Model {
     const one: Held = { wire, ...place, order: this.order + 1, buffer: own };
     this.held.push(one);
     if (this.sequenced(own).length > this.#options.perSession) this.#evictLowest(own);
-    while (this.bytes > this.#options.bytes) {
+    while (this.bytes > this.#options.maxBytes) {
       const first = this.held.find((each) => each.wire.event.seq === undefined);
       if (this.buffers[0] !== own) this.#evictWhole(this.buffers[0]!);
       else if (first !== undefined && first.buffer !== own) this.#drop(first);
@@ -345,8 +345,8 @@ export class Model {
         0,
       );
     while (
-      this.gone.length > this.#options.evictedSessions ||
-      (cost() > this.#options.bytes / 8 && this.gone.length > 1)
+      this.gone.length > this.#options.maxEvictedSessions ||
+      (cost() > this.#options.maxBytes / 8 && this.gone.length > 1)
     ) {
       this.gone.shift();
     }

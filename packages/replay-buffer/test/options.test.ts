@@ -4,10 +4,10 @@ import { ReplayBuffer } from '../src/index.js';
 
 it.each([
   ['perSession', 1],
-  ['sessions', 1],
-  ['bytes', 1],
+  ['maxSessions', 1],
+  ['maxBytes', 1],
   ['chunk', 1],
-  ['evictedSessions', 0],
+  ['maxEvictedSessions', 0],
 ] as const)('buffer accepts whole numbers from %2$i and Infinity for %1$s', (name, least) => {
   for (const value of [least, least + 1, Infinity]) {
     expect(() => new ReplayBuffer({ [name]: value })).not.toThrow();

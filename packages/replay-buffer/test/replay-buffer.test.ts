@@ -119,13 +119,13 @@ describe('replay of all', () => {
   });
 
   it("replay of 'all' has no markers, even after evictions [B-106]", () => {
-    const buffer = new ReplayBuffer({ perSession: 2, sessions: 2 });
+    const buffer = new ReplayBuffer({ perSession: 2, maxSessions: 2 });
     for (const session of ['a', 'b', 'c']) fill(buffer, range(5, 9), { session });
     expect(words(buffer, ALL)).toBe('0:8 0:9 .b 0:8 0:9 .c');
   });
 
   it("replay of 'all' leaves out sessions that were evicted completely [B-105]", () => {
-    const buffer = new ReplayBuffer({ sessions: 1 });
+    const buffer = new ReplayBuffer({ maxSessions: 1 });
     fill(buffer, [0], { session: 'a' });
     fill(buffer, [0], { session: 'b' });
     expect(words(buffer, ALL)).toBe('0:0 .b');

@@ -98,7 +98,7 @@ describe('a replay in order of admission', () => {
   });
 
   it('replay throws if the last Event was evicted', () => {
-    const buffer = new ReplayBuffer({ sessions: 1 });
+    const buffer = new ReplayBuffer({ maxSessions: 1 });
     fill(buffer, [0, 1], { session: 'a' });
     const mark = buffer.offset;
     fill(buffer, [0], { session: 'b' });
@@ -107,7 +107,7 @@ describe('a replay in order of admission', () => {
   });
 
   it('replay ignores evictions in sessions that are not wanted', () => {
-    const buffer = new ReplayBuffer({ perSession: 2, sessions: 2, evictedSessions: 1 });
+    const buffer = new ReplayBuffer({ perSession: 2, maxSessions: 2, maxEvictedSessions: 1 });
     fill(buffer, [0], { session: 'a' });
     fill(buffer, range(0, 9), { session: 'b' });
     fill(buffer, [1], { session: 'a' });
@@ -125,7 +125,7 @@ describe('a replay in order of admission', () => {
   });
 
   it('replay throws if a wanted session was evicted and stored again, but not after that', () => {
-    const buffer = new ReplayBuffer({ sessions: 1 });
+    const buffer = new ReplayBuffer({ maxSessions: 1 });
     fill(buffer, [0], { session: 'a' });
     fill(buffer, [0], { session: 'b' });
     fill(buffer, [1], { session: 'a' });

@@ -19,7 +19,7 @@ it('a replay by prefix skips other sessions, and those that `sessions` leaves ou
 
 it.each([
   ['its first Event', { perSession: 1 }, (name: string) => [name, name]],
-  ['a whole session', { sessions: 2 }, (name: string) => [name, 'ada']],
+  ['a whole session', { maxSessions: 2 }, (name: string) => [name, 'ada']],
 ])('a replay by prefix has a gap only if it was the one to lose %s', (_, options, toSessions) => {
   function replayAfterLossOf(name: string): string {
     const buffer = new ReplayBuffer(options);
@@ -33,7 +33,7 @@ it.each([
 });
 
 it('a replay by prefix has a gap if the buffer has forgotten whose session it evicted', () => {
-  const buffer = new ReplayBuffer({ sessions: 1, evictedSessions: 1 });
+  const buffer = new ReplayBuffer({ maxSessions: 1, maxEvictedSessions: 1 });
   for (const session of ['kim/1', 'ada', 'kim-1']) fill(buffer, [0], { session });
   expect(() => words(buffer, START, undefined, KIM)).toThrow(ReplayEvictedError);
 });

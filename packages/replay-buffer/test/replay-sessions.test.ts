@@ -45,7 +45,7 @@ describe('a replay under writers', () => {
 
   it('replay throws if its session was evicted completely, even if it is stored again [B-218]', () => {
     for (const back of [false, true]) {
-      const buffer = new ReplayBuffer({ chunk: 1, sessions: 1 });
+      const buffer = new ReplayBuffer({ chunk: 1, maxSessions: 1 });
       fill(buffer, range(0, 3));
       const replay = buffer.replay(ALL, buffer.offset);
       expect(next(replay)).toBe('0:0');
@@ -80,7 +80,7 @@ describe('a replay under writers', () => {
   });
 
   it('replay reports a gap for a session that was evicted completely before its turn', () => {
-    const buffer = new ReplayBuffer({ chunk: 1, sessions: 2 });
+    const buffer = new ReplayBuffer({ chunk: 1, maxSessions: 2 });
     fill(buffer, range(0, 1), { session: 'a' });
     fill(buffer, range(0, 1), { session: 'b' });
     const positions = ['b', 'a'].map((session) => ({ session, epoch: 0, seq: 0 }));
@@ -136,12 +136,15 @@ describe('many readers', () => {
 it.each([
   ['remembered', 10],
   ['forgotten', 0],
-])('an offset replay of one %s session throws if its command was evicted', (_, evictedSessions) => {
-  const buffer = new ReplayBuffer({ sessions: 1, perSession: 1, evictedSessions });
-  fill(buffer, [0]);
-  fill(buffer, [0], { session: 'other' });
-  const from = { type: 'offset', offset: buffer.offset } as const;
-  expect([buffer.admit(command()), buffer.admit(command())]).toEqual(['admitted', 'admitted']);
-  const hint = { sessions: new Set(['s']) };
-  expect(() => words(buffer, from, buffer.offset, hint)).toThrow(ReplayEvictedError);
-});
+])(
+  'an offset replay of one %s session throws if its command was evicted',
+  (_, maxEvictedSessions) => {
+    const buffer = new ReplayBuffer({ maxSessions: 1, perSession: 1, maxEvictedSessions });
+    fill(buffer, [0]);
+    fill(buffer, [0], { session: 'other' });
+    const from = { type: 'offset', offset: buffer.offset } as const;
+    expect([buffer.admit(command()), buffer.admit(command())]).toEqual(['admitted', 'admitted']);
+    const hint = { sessions: new Set(['s']) };
+    expect(() => words(buffer, from, buffer.offset, hint)).toThrow(ReplayEvictedError);
+  },
+);

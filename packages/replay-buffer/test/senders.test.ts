@@ -13,7 +13,7 @@ function storedIds(buffer: ReplayBuffer): string[] {
 }
 
 it('a sender can fill the buffer, but a flood of sessions only evicts its own', () => {
-  const buffer = new ReplayBuffer({ sessions: 4 });
+  const buffer = new ReplayBuffer({ maxSessions: 4 });
   for (const name of 'abcd') buffer.admit(event(name), 'kim');
   expect(storedIds(buffer)).toHaveLength(4);
   for (const name of 'XY') buffer.admit(event(name), 'ada');
@@ -22,7 +22,7 @@ it('a sender can fill the buffer, but a flood of sessions only evicts its own', 
 });
 
 it('among senders with as many sessions, the idlest one is evicted', () => {
-  const buffer = new ReplayBuffer({ sessions: 2 });
+  const buffer = new ReplayBuffer({ maxSessions: 2 });
   buffer.admit(event('a'), 'ada');
   buffer.admit(event('k'), 'kim');
   buffer.admit(event('a', 1), 'ada');
@@ -35,7 +35,7 @@ it.each([
   ['many sessions', (i: number) => event(`s${i}`)],
   ["Events about another sender's session", (i: number) => routed('mine', `r${i}`)],
 ])('a flood of bytes in %s only evicts its sender', (_, next) => {
-  const buffer = new ReplayBuffer({ bytes: 30_000 });
+  const buffer = new ReplayBuffer({ maxBytes: 30_000 });
   buffer.admit(event('mine'), 'ada');
   buffer.admit(routed('mine', 'asked'), 'lee');
   for (let i = 0; i < 200; i++) expect(buffer.admit(next(i), 'kim')).toBe('admitted');
@@ -67,7 +67,7 @@ it('an Event without a position costs the same however many sources its session 
 });
 
 it("a flood doesn't make a replay of another session report a loss", () => {
-  const buffer = new ReplayBuffer({ sessions: 2, evictedSessions: 1 });
+  const buffer = new ReplayBuffer({ maxSessions: 2, maxEvictedSessions: 1 });
   buffer.admit(event('mine'), 'ada');
   for (const name of 'abcd') buffer.admit(event(name), 'kim');
   const hint = { sessions: new Set(['mine']) };

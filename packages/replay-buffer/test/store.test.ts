@@ -138,7 +138,7 @@ describe('the depth of a session', () => {
 
 describe('the number of sessions', () => {
   it('buffer evicts the session that was written longest ago if there are too many', () => {
-    const buffer = new ReplayBuffer({ sessions: 2 });
+    const buffer = new ReplayBuffer({ maxSessions: 2 });
     fill(buffer, range(0, 3), { session: 'a' });
     fill(buffer, range(0, 3), { session: 'b' });
     fill(buffer, [4], { session: 'a' });
@@ -148,7 +148,7 @@ describe('the number of sessions', () => {
   });
 
   it('buffer does not count reading, duplicates or commands as writing', () => {
-    const buffer = new ReplayBuffer({ sessions: 2 });
+    const buffer = new ReplayBuffer({ maxSessions: 2 });
     fill(buffer, [0], { session: 'a', id: 'a0' });
     fill(buffer, [0], { session: 'b' });
     words(buffer, at(0, 'a'));
@@ -160,7 +160,7 @@ describe('the number of sessions', () => {
   });
 
   it('buffer counts two sources of one session name as two sessions', () => {
-    const buffer = new ReplayBuffer({ sessions: 2 });
+    const buffer = new ReplayBuffer({ maxSessions: 2 });
     for (const [seq, source] of ['aep://h/1', 'aep://h/2', 'aep://h/3'].entries()) {
       fill(buffer, [seq], { source });
     }
@@ -185,7 +185,7 @@ describe('bytes', () => {
   });
 
   it('buffer counts no bytes after everything was evicted', () => {
-    const buffer = new ReplayBuffer({ perSession: 1, sessions: 1, evictedSessions: 0 });
+    const buffer = new ReplayBuffer({ perSession: 1, maxSessions: 1, maxEvictedSessions: 0 });
     for (const session of ['a', 'b']) {
       fill(buffer, [1, 2, 3], { session });
       buffer.admit(command({ session }));
@@ -200,7 +200,7 @@ describe('bytes', () => {
     const each =
       3 * (wire({ seq: 0, session: 'a', id: 'e000' }).json.length + EVENT_OVERHEAD_BYTES) +
       names('a');
-    const buffer = new ReplayBuffer({ bytes: 3 * each });
+    const buffer = new ReplayBuffer({ maxBytes: 3 * each });
     for (const session of ['a', 'b', 'c', 'd']) fill(buffer, range(0, 2), { session });
     expect(words(buffer, ALL)).toBe('0:0 0:1 0:2 .c 0:0 0:1 0:2 .d');
     expect(buffer.stats().bytes).toBeLessThanOrEqual(3 * each);
@@ -208,7 +208,7 @@ describe('bytes', () => {
 
   it('buffer evicts the lowest Events if only the session being written is left', () => {
     const one = wire({ seq: 100, id: 'e000' }).json.length + EVENT_OVERHEAD_BYTES;
-    const buffer = new ReplayBuffer({ bytes: names('s') + 10 * one });
+    const buffer = new ReplayBuffer({ maxBytes: names('s') + 10 * one });
     fill(buffer, range(100, 199));
     const held = words(buffer, ALL).split(' ');
     expect(held.slice(-2)).toEqual(['0:199', '.s']);
@@ -219,11 +219,11 @@ describe('bytes', () => {
 
   it('buffer reports backfill as late if it would be evicted immediately', () => {
     const one = wire({ seq: 100, id: wire().event.id }).json.length + EVENT_OVERHEAD_BYTES;
-    const buffer = new ReplayBuffer({ bytes: names('s') + 5 * one });
+    const buffer = new ReplayBuffer({ maxBytes: names('s') + 5 * one });
     fill(buffer, range(100, 110));
     const [lowest] = words(buffer, ALL).split(' ');
     const seq = Number(lowest?.slice(2));
-    const roomy = new ReplayBuffer({ bytes: names('s') + 5 * one });
+    const roomy = new ReplayBuffer({ maxBytes: names('s') + 5 * one });
     fill(roomy, range(100, 104));
     expect(roomy.admit(wire({ seq: 50 }))).toBe('late');
     expect(words(roomy, at(60))).toBe(words(roomy, at(50)));
@@ -232,7 +232,7 @@ describe('bytes', () => {
   });
 
   it('buffer rejects an Event that is too large, drops those before it, and reports the gap', () => {
-    const buffer = new ReplayBuffer({ bytes: 20_000 });
+    const buffer = new ReplayBuffer({ maxBytes: 20_000 });
     fill(buffer, [0], { session: 'other' });
     fill(buffer, [0, 1, 3]);
     expect(buffer.admit(wire({ seq: 2, data: { pad: 'x'.repeat(20_000) } }))).toBe('unbuffered');
@@ -315,7 +315,7 @@ describe('a command', () => {
 
   it('buffer makes room for a command with other sessions and older commands, never with Events of its session', () => {
     const pad = { pad: 'x'.repeat(1000) };
-    const buffer = new ReplayBuffer({ bytes: 15_000 });
+    const buffer = new ReplayBuffer({ maxBytes: 15_000 });
     fill(buffer, [0], { session: 'other', data: pad });
     fill(buffer, [0, 1, 2], { data: pad });
     for (let index = 0; index < 30; index++) {
@@ -329,7 +329,7 @@ describe('a command', () => {
   });
 
   it("buffer evicts a session's earliest Events as a last resort, and only for a command", () => {
-    const buffer = new ReplayBuffer({ bytes: 10_000 });
+    const buffer = new ReplayBuffer({ maxBytes: 10_000 });
     fill(buffer, range(0, 20), { data: { pad: 'x'.repeat(400) } });
     const held = ids(buffer, ALL);
     const data = { pad: 'x'.repeat(6000) };
@@ -340,7 +340,7 @@ describe('a command', () => {
   });
 
   it('buffer stores a command for a session that it has evicted, up to the usual limit', () => {
-    const buffer = new ReplayBuffer({ sessions: 1, perSession: 2 });
+    const buffer = new ReplayBuffer({ maxSessions: 1, perSession: 2 });
     fill(buffer, [0]);
     fill(buffer, [0], { session: 'other', id: 'other' });
     for (const id of 'abc') expect(buffer.admit(command({ id }))).toBe('admitted');

@@ -80,7 +80,7 @@ export const LOGS: Readonly<Record<LogName, Log>> = {
 };
 
 function inMemory({ depth, room }: Limits): Promise<Store> {
-  const options = { perSession: depth, sessions: room, chunk: 2 };
+  const options = { perSession: depth, maxSessions: room, chunk: 2 };
   return Promise.resolve({
     name: 'memory',
     replicas: 1,
@@ -114,9 +114,9 @@ async function inFiles({ depth, ...first }: Limits): Promise<Store> {
         path,
         maxBytes: room * ROOM_BYTES,
         retentionMs: hours === AMPLE ? undefined : hours * HOUR_MS,
-        perSession: depth,
-        bytes: depth ** 2 * 800,
-        chunk: 2,
+        buffer: depth,
+        bufferBytes: depth ** 2 * 800,
+        cache: { chunk: 2 },
         fsync: DAY_MS,
         pageSizes: {
           minFileBytes: 1,
