@@ -101,19 +101,31 @@ export async function callLog<T>(call: () => T | Promise<T>): Promise<T> {
 }
 
 /**
- * Why a durable log failed. Only `unavailable` is worth retrying.
+ * Why a log failed. Only `unavailable` is worth retrying.
  *
  * - `unavailable`: the storage can't be reached, read or written right now.
  * - `replay-evicted`: a replay reached Events that have been deleted.
  * - `corrupt`: the stored data is damaged.
- * - `newer-schema`: the database was created or migrated by a newer version.
- * - `older-schema`: the database has to be migrated first.
- * - `closed`: the log has been closed.
+ * - `locked`: the log can't be shared, and another process has it open.
+ * - `newer-schema`: the storage was written by a newer version, or by another program.
+ * - `older-schema`: the storage is in a format that's too old for this version.
+ * - `limit-unset`: the default of `maxBytes` or `retentionMs` would delete Events that the log was
+ *   told to keep. Set the option.
+ * - `oversize`: a file exceeds the limits and couldn't be split, so it's kept for longer.
+ * - `closed`: the log or a follower has been closed.
  */
 export type LogErrorCode =
-  'unavailable' | 'replay-evicted' | 'corrupt' | 'newer-schema' | 'older-schema' | 'closed';
+  | 'unavailable'
+  | 'replay-evicted'
+  | 'corrupt'
+  | 'locked'
+  | 'newer-schema'
+  | 'older-schema'
+  | 'limit-unset'
+  | 'oversize'
+  | 'closed';
 
-/** Thrown by a durable log. The hub includes its `advice` in the 503. */
+/** Thrown by every log. The hub includes its `advice` in the 503. */
 export class LogError<Code extends string = LogErrorCode> extends CodedError<Code> {
   override readonly name: string = 'LogError';
   /**

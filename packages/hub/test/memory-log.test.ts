@@ -326,3 +326,21 @@ describe('a hub on a log in memory', () => {
     });
   });
 });
+
+it.each([{ buffer: 1 }, { bufferBytes: 10_000 }, { maxSessions: 1 }])(
+  'evicts beyond %j, and says so with a LogError',
+  async (limits) => {
+    const log = memoryLog(limits);
+    await log.append(
+      Array.from({ length: 100 }, (_, seq) => buildWire({ seq, session: `s${seq % 2}` })),
+    );
+    await expect(read(log, { type: 'offset', offset: 0 })).rejects.toMatchObject({
+      name: 'LogError',
+      code: 'replay-evicted',
+    });
+  },
+);
+
+it.each(['buffer', 'bufferBytes', 'maxSessions'])('names an invalid %s', (name) => {
+  expect(() => memoryLog({ [name]: 0 })).toThrow(`${name} must be`);
+});

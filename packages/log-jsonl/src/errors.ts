@@ -1,16 +1,14 @@
-import { CodedError } from '@aepkit/utils';
+import { evictedError, LogError } from '@aepkit/hub/durable';
+import { ReplayEvictedError } from '@aepkit/replay-buffer';
+import { errorMessage, ownString } from '@aepkit/utils';
 
-/**
- * An error from a file log. Its `code` is one of:
- *
- * - `locked`: another process has the folder open.
- * - `older-format`: the folder has a file from before the first release. Nothing was changed.
- * - `damaged`: a line other than a file's last one is unreadable, or a write didn't arrive intact.
- * - `oversize`: a file is too large for the limits, and couldn't be split. It's kept for longer.
- * - `closed`: the log has been closed.
- */
-export class FileLogError extends CodedError<
-  'locked' | 'older-format' | 'damaged' | 'oversize' | 'closed'
-> {
-  override readonly name = 'FileLogError';
+/** Wraps an error from the file system or the buffer, and returns any other as it is. */
+export function toLogError(error: unknown): unknown {
+  if (error instanceof ReplayEvictedError) return evictedError();
+  if (ownString(error, 'syscall') === undefined) return error;
+  return new LogError('unavailable', errorMessage(error), { cause: error });
+}
+
+export function rethrow(error: unknown): never {
+  throw toLogError(error);
 }

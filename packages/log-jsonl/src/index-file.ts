@@ -7,11 +7,11 @@ import { crc32 } from 'node:zlib';
 
 import type { SeqPosition } from '@aepkit/envelope';
 import { hasSessionPrefix } from '@aepkit/envelope/internal';
+import { LogError } from '@aepkit/hub/durable';
 import { enclosingKeys, PrefixIndex, prefixKey } from '@aepkit/hub/internal';
 import { ignoreErrors } from '@aepkit/utils';
 import { makeFolder } from '@aepkit/utils/files';
 
-import { FileLogError } from './errors.js';
 import { createFilter, hashKey, type KeyHash, mayInclude } from './key-filter.js';
 import { readInto, type Summary } from './segment.js';
 
@@ -218,7 +218,7 @@ export class IndexFile {
     const space = Buffer.allocUnsafe(page.size);
     const bytes = await readInto(space, this.#path, this.#pagesStart + page.position);
     if (crc32(bytes) !== page.checksum) {
-      throw new FileLogError('damaged', `${this.#path} is damaged, and will be rebuilt`);
+      throw new LogError('corrupt', `${this.#path} is damaged, and will be rebuilt`);
     }
     return JSON.parse(bytes.toString()) as Entry[];
   }

@@ -1,4 +1,4 @@
-export { FileLogError } from './errors.js';
+export { LogError, type LogErrorCode } from '@aepkit/hub/durable';
 export { openFileLog } from './file-log.js';
 
 export type { FileLog, FileLogOptions } from './file-log.js';

@@ -4,8 +4,7 @@ import { readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 
 import { comparePositions, type SeqPosition, type WireEvent } from '@aepkit/envelope';
-import { toKey } from '@aepkit/hub/durable';
-import { ReplayEvictedError } from '@aepkit/replay-buffer';
+import { evictedError, toKey } from '@aepkit/hub/durable';
 import { BoundedMap, formatCount, formatMegabytes } from '@aepkit/utils';
 
 import { type Entry, NONE, type SeqRange } from './index-file.js';
@@ -136,7 +135,7 @@ export class LogIndex {
         yield { session: sessionOfKey(entry.key), known: { part, entry } };
       }
       // Both this lookup and a session's replay pass over a part that has expired.
-      if (part.isExpired) throw new ReplayEvictedError();
+      if (part.isExpired) throw evictedError();
     }
   }
 

@@ -3,9 +3,11 @@
 import { dedupeKey } from '@aepkit/envelope';
 import { lowestPositions } from '@aepkit/envelope/internal';
 import type { LogOffset, Replayed, ReplayFrom, ReplayHint } from '@aepkit/hub';
+import { evictedError } from '@aepkit/hub/durable';
 import { type ReplayBuffer, ReplayEvictedError } from '@aepkit/replay-buffer';
 import { wantsSession } from '@aepkit/replay-buffer/internal';
 
+import { toLogError } from './errors.js';
 import { namesKinds, namesSessions, rowFinder } from './find-rows.js';
 import type { Row } from './index-part.js';
 import type { LogIndex } from './log-index.js';
@@ -23,6 +25,16 @@ export interface Contents {
 
 /** Implements `EventLog.replay`. */
 export async function* replay(
+  ...request: Parameters<typeof replayFrom>
+): AsyncGenerator<readonly Replayed[]> {
+  try {
+    yield* replayFrom(...request);
+  } catch (error) {
+    throw toLogError(error);
+  }
+}
+
+async function* replayFrom(
   contents: Contents,
   from: ReplayFrom,
   upTo: LogOffset,
@@ -60,7 +72,7 @@ async function* readIndexed(
   let offset = skipEvicted ? Math.max(after, segments.start) : after;
   async function* scanTo(end: LogOffset): AsyncGenerator<readonly Replayed[]> {
     if (offset >= end) return;
-    if (skipEvicted && offset < segments.start) throw new ReplayEvictedError();
+    if (skipEvicted && offset < segments.start) throw evictedError();
     for await (const page of replayLog(contents, { offset, skipEvicted }, end)) {
       yield page.filter((step) => step.type !== 'event' || wantsSession(hint, sessionOf(step)));
     }
@@ -119,7 +131,7 @@ async function* replayAll(
     yield chunk;
   }
 
-  if (segments.start > start) throw new ReplayEvictedError();
+  if (segments.start > start) throw evictedError();
   const isDue = (step: Replayed) => step.type !== 'event' || !sent.has(dedupeKey(step.wire.event));
   for await (const chunk of replayLog(contents, { offset: start, skipEvicted: true }, upTo, hint)) {
     yield sent.size === 0 ? chunk : chunk.filter(isDue);
@@ -135,7 +147,7 @@ async function* replayLog(
 ): AsyncGenerator<readonly Replayed[]> {
   const { segments, buffer } = contents;
   let offset = skipEvicted ? Math.max(after, segments.start) : after;
-  if (offset < Math.min(segments.start, upTo)) throw new ReplayEvictedError();
+  if (offset < Math.min(segments.start, upTo)) throw evictedError();
   try {
     for (const chunk of buffer.replay({ type: 'offset', offset }, upTo)) {
       offset = chunk.findLast((step) => step.type === 'event')?.offset ?? offset;
@@ -158,14 +170,14 @@ async function* readFiles(
   while (offset < upTo) {
     const { steps, end } = await readPage(segments, offset, upTo);
     // Checked after the read, since the file may have been deleted during it.
-    if (offset < segments.start) throw new ReplayEvictedError();
+    if (offset < segments.start) throw evictedError();
     // Any offset that has neither an Event nor a loss is a damaged line.
     const offsets = [offset, ...steps.map((step) => step.offset), end + 1];
     const damage = skipEvicted
       ? -1
       : offsets.slice(1).findIndex((next, i) => !segments.losses.fill(offsets[i] ?? 0, next - 1));
     yield damage < 0 ? steps : steps.slice(0, damage);
-    if (damage >= 0) throw new ReplayEvictedError();
+    if (damage >= 0) throw evictedError();
     offset = end;
   }
 }

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 
 import { createId } from '@aepkit/envelope';
 import type { LogOffset } from '@aepkit/hub';
+import { LogError } from '@aepkit/hub/durable';
 
 import {
   type Batch,
@@ -12,7 +13,6 @@ import {
   isOlderFormat,
   splitBatches,
 } from './batches.js';
-import { FileLogError } from './errors.js';
 import type { PageSizes } from './page-sizes.js';
 
 const FILE_NAME = /^(\d{10})-([\da-f]{8}(?:-[\dA-Z]{26})?)(?:\.piece-\d+)?\.jsonl$/;
@@ -136,8 +136,8 @@ export class Segment {
       if (lineCount !== batch.end - batch.after) this.reportDamage();
     });
     if (this.blocks.length === 0 && isOlderFormat(tail)) {
-      throw new FileLogError(
-        'older-format',
+      throw new LogError(
+        'older-schema',
         `${this.path} has a format that this version can't read, and the log was left unchanged. Move its files away, or use another folder`,
       );
     }
@@ -189,7 +189,7 @@ export class Segment {
   reportDamage(): void {
     if (this.isDamaged) return;
     this.isDamaged = true;
-    this.#options.onError(new FileLogError('damaged', `skipped a damaged line in ${this.path}`));
+    this.#options.onError(new LogError('corrupt', `skipped a damaged line in ${this.path}`));
   }
 }
 

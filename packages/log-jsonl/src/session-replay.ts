@@ -2,8 +2,8 @@
 import { comparePositions, positionOf, type SeqPosition } from '@aepkit/envelope';
 import { compareStored, type StoredPosition } from '@aepkit/envelope/internal';
 import type { LogOffset, Replayed } from '@aepkit/hub';
+import { evictedError } from '@aepkit/hub/durable';
 import { MIN_POSITION, unknownSessionEnd } from '@aepkit/hub/internal';
-import { ReplayEvictedError } from '@aepkit/replay-buffer';
 import { hasGapBefore } from '@aepkit/replay-buffer/internal';
 
 import { NONE } from './index-file.js';
@@ -51,7 +51,7 @@ export async function* replaySession(
     const steps: Replayed[] = [];
     for (const { row, wire } of page) {
       if (wire?.event.session !== session) {
-        if (row.part.isExpired) throw new ReplayEvictedError();
+        if (row.part.isExpired) throw evictedError();
         hasGap = after !== undefined;
         continue;
       }
@@ -124,7 +124,7 @@ async function* readInOrder(
     const after = last;
     const rows = await findFirstRows(view, after ? (row) => compareStored(row, after) > 0 : isDue);
     // Checked after the lookup, which passes over the parts that have expired.
-    if (oldest?.isExpired === true) throw new ReplayEvictedError();
+    if (oldest?.isExpired === true) throw evictedError();
     yield* view.index.read(rows.map(({ row }) => row));
     last = rows[view.sortedRows - 1];
   } while (last !== undefined);

@@ -185,7 +185,7 @@ describe.each([
     async (_name, change, expected) => {
       const { log, cursors, onError } = await damage(change);
       expect(await read(log)).toEqual(expected);
-      expect(onError.mock.calls).toMatchObject([[{ code: 'damaged' }]]);
+      expect(onError.mock.calls).toMatchObject([[{ code: 'corrupt' }]]);
       expect(await log.findOwner('ada')).not.toBe('kim');
       expect(await log.resolveCursor(cursors[1]!)).toEqual({ offset: 6, hasGap: false });
       expect(await read(log, 6)).toEqual([6, 7, 8]);

@@ -29,7 +29,7 @@ export interface KnownLimits {
 }
 
 /** A log wasn't opened, because its default limit would delete Events that it was told to keep. */
-export class UnsetLimitError extends LogError<'limit-unset'> {
+export class UnsetLimitError extends LogError {
   /** The option to set. */
   readonly option: LimitOption;
   /** The limit that the log had, which can be `Infinity`. Undefined if it wasn't recorded. */

@@ -112,7 +112,7 @@ export function classifyError(error: unknown): Problem | undefined {
  */
 export function toHistoryError(error: unknown, path: string): HistoryError {
   if (error instanceof HistoryError) return error;
-  if (error instanceof LogError) return fromFailure(error as LogError);
+  if (error instanceof LogError) return fromFailure(error as LogError<HistoryErrorCode>);
   const text = errorMessage(error);
   const problem = classifyError(error);
   const advice = problem === undefined ? undefined : ADVICE[problem];
