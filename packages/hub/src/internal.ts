@@ -1,3 +1,7 @@
+export { BatchQueue, type PendingBatch } from './durable/batch-queue.js';
+export { findLast } from './durable/find-last.js';
+export { repeat } from './durable/lease.js';
+export { LogEvent } from './durable/log-event.js';
 export {
   ANCHORED,
   isExhausted,
@@ -15,7 +19,8 @@ export {
   UPPER_BOUND,
 } from './durable/replay-rules.js';
 export { formatLimit, UnsetLimitError } from './durable/retention.js';
-export { assertLog, replayRemaining } from './event-log.js';
+export { assertLog, replayRemaining, splitCursor } from './event-log.js';
+export { FairMap, toKey } from './fair-map.js';
 export { IngestQueue } from './ingest-queue.js';
 export { enclosingKeys, PrefixIndex, prefixKey } from './prefix-index.js';
 export { toRouteError } from './route-error.js';

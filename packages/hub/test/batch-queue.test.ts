@@ -1,7 +1,7 @@
 import { buildWire } from '@aepkit/testkit';
 import { expect, it } from 'vitest';
 
-import { BatchQueue } from '../src/durable/index.js';
+import { BatchQueue } from '../src/durable/batch-queue.js';
 
 function add(queue: BatchQueue, name: string, id: string, count: number): void {
   const events = Array.from({ length: count }, () => buildWire({ id }));

@@ -1,7 +1,7 @@
 import { parseEvent } from '@aepkit/envelope';
 import { expect, it } from 'vitest';
 
-import { LogEvent } from '../src/durable/index.js';
+import { LogEvent } from '../src/durable/log-event.js';
 
 const HEAD =
   '"aep":"0.1","id":"e1","type":"tool.requested","time":"2026-01-01T00:00:00Z","source":"aep://h/agent/a","agent":"a","session":"s","seq":0';

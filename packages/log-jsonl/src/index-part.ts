@@ -10,7 +10,7 @@ import {
 } from '@aepkit/envelope';
 import type { StoredPosition } from '@aepkit/envelope/internal';
 import type { LogOffset } from '@aepkit/hub';
-import { toKey } from '@aepkit/hub/durable';
+import { toKey } from '@aepkit/hub/internal';
 import { serial } from '@aepkit/utils';
 
 import { Entries, type Entry, IndexFile, NONE, ROW_LENGTH, type SeqRange } from './index-file.js';

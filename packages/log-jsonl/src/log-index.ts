@@ -4,7 +4,8 @@ import { readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 
 import { comparePositions, type SeqPosition, type WireEvent } from '@aepkit/envelope';
-import { evictedError, toKey } from '@aepkit/hub/durable';
+import { evictedError } from '@aepkit/hub/durable';
+import { toKey } from '@aepkit/hub/internal';
 import { BoundedMap, formatCount, formatMegabytes } from '@aepkit/utils';
 
 import { type Entry, NONE, type SeqRange } from './index-file.js';

@@ -1,4 +1,5 @@
-import { LogError, repeat } from '@aepkit/hub/durable';
+import { LogError } from '@aepkit/hub/durable';
+import { repeat } from '@aepkit/hub/internal';
 import { delay, errorMessage, ignoreErrors, succeeds, systemTimers, within } from '@aepkit/utils';
 import {
   type ApiError,

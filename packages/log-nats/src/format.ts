@@ -4,7 +4,7 @@ import { randomBytes } from 'node:crypto';
 
 import type { WireEvent } from '@aepkit/envelope';
 import type { Admission, Loss } from '@aepkit/hub';
-import { LogEvent } from '@aepkit/hub/durable';
+import { LogEvent } from '@aepkit/hub/internal';
 import { isObject, tryParseJson } from '@aepkit/utils';
 
 import type { Stream, Subject } from './stream.js';

@@ -1,6 +1,6 @@
 // Keeps a view in step with the stream, and starts over if the stream has lost what it had read.
 import type { ResolvedCursor } from '@aepkit/hub';
-import { findLast, splitCursor } from '@aepkit/hub/durable';
+import { findLast, splitCursor } from '@aepkit/hub/internal';
 import { coalesced, delay, systemTimers, Wakeup, within } from '@aepkit/utils';
 
 import { PATIENCE_MS, POLL_MS } from './connection.js';

@@ -1,7 +1,8 @@
 // The stream holds everything, in log order. The buffer has the latest Events, sorted by position.
 import { comparePositions, type Position, positionOf, type SeqPosition } from '@aepkit/envelope';
+import { lowestPositions } from '@aepkit/envelope/internal';
 import type { LogOffset, Replayed, ReplayFrom, ReplayHint } from '@aepkit/hub';
-import { evictedError, lowestPositions, wantsSession } from '@aepkit/hub/durable';
+import { evictedError, wantsSession } from '@aepkit/hub/durable';
 
 import { SLOTS, toRows } from './format.js';
 import type { Reader } from './reader.js';

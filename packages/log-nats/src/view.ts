@@ -8,15 +8,10 @@ import {
   type WireEvent,
 } from '@aepkit/envelope';
 import type { Admission } from '@aepkit/hub';
-import {
-  FairMap,
-  findWrittenSessions,
-  Losses,
-  type PendingBatch,
-  sessionTakenError,
-  toKey,
-} from '@aepkit/hub/durable';
+import { findWrittenSessions, sessionTakenError } from '@aepkit/hub/durable';
+import { FairMap, type PendingBatch, toKey } from '@aepkit/hub/internal';
 import { ReplayBuffer } from '@aepkit/replay-buffer';
+import { Losses } from '@aepkit/replay-buffer/internal';
 import { BoundedMap, Fifo } from '@aepkit/utils';
 
 import type { Entry } from './entries.js';

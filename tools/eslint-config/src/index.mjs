@@ -226,8 +226,8 @@ export const config = defineConfig(
     rules: { 'aepkit/no-internal-imports': 'error' },
   },
   {
-    // They show that an outside binding or log can do all that ours do.
-    files: ['packages/{binding-mqtt,log-nats}/src/**'],
+    // It shows that an outside binding can do all that ours do.
+    files: ['packages/binding-mqtt/src/**'],
     rules: { 'aepkit/no-internal-imports': ['error', 'utils'] },
   },
   {

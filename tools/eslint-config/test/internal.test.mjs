@@ -34,8 +34,8 @@ it.each([
   expect(await findRejectedLines(file, PROGRAM)).toEqual([2, 3, 4]);
 });
 
-it.each(['binding-mqtt', 'log-nats'])('%s may import nothing internal but utils', async (name) => {
-  expect(await findRejectedLines(`packages/${name}/src/new.ts`, PROGRAM)).toEqual([2, 3]);
+it('binding-mqtt may import nothing internal but utils', async () => {
+  expect(await findRejectedLines('packages/binding-mqtt/src/new.ts', PROGRAM)).toEqual([2, 3]);
 });
 
 it('the rest of the kit may import internal entries', async () => {

@@ -3,7 +3,7 @@
 import { hash, randomInt } from 'node:crypto';
 
 import type { LogOffset, ResolvedCursor } from '@aepkit/hub';
-import { findLast, splitCursor } from '@aepkit/hub/durable';
+import { findLast, splitCursor } from '@aepkit/hub/internal';
 
 import type { Database } from './database.js';
 import { setCheckpoint } from './marks.js';

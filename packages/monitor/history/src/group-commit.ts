@@ -3,13 +3,8 @@
 import { timeMs, type WireEvent } from '@aepkit/envelope';
 import { epochOf } from '@aepkit/envelope/internal';
 import type { Admission, CommittedBatch, LogOffset, Loss, Sender } from '@aepkit/hub';
-import {
-  BatchQueue,
-  DEFAULT_SENDER,
-  findWrittenSessions,
-  type PendingBatch,
-  sessionTakenError,
-} from '@aepkit/hub/durable';
+import { DEFAULT_SENDER, findWrittenSessions, sessionTakenError } from '@aepkit/hub/durable';
+import { BatchQueue, type PendingBatch } from '@aepkit/hub/internal';
 import { Wakeup } from '@aepkit/utils';
 
 import { fromFailure, type HistoryError } from './errors.js';

@@ -3,10 +3,11 @@
 import type { SeqPosition } from '@aepkit/envelope';
 import { lowestPositions } from '@aepkit/envelope/internal';
 import type { LogOffset, Replayed, ReplayFrom } from '@aepkit/hub';
-import { evictedError, LogEvent } from '@aepkit/hub/durable';
+import { evictedError } from '@aepkit/hub/durable';
 import {
   ANCHORED,
   isExhausted,
+  LogEvent,
   MAX_LOOKUPS,
   MIN_POSITION,
   planRuns,

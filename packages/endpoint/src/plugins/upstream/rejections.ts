@@ -1,5 +1,5 @@
 import { dedupeKey, type WireEvent } from '@aepkit/envelope';
-import { toKey } from '@aepkit/hub/durable';
+import { toKey } from '@aepkit/hub/internal';
 import { BoundedMap, delay, systemTimers } from '@aepkit/utils';
 
 /** The shortest time between two losses, each of which is a write and a gap for every consumer. */
