@@ -2,11 +2,14 @@
 import { comparePositions, dedupeKey, positionOf, type WireEvent } from '@aepkit/envelope';
 import type { Admission, Original, Sender } from '@aepkit/hub';
 import { findWrittenSessions, sessionTakenError } from '@aepkit/hub/durable';
+import { defined } from '@aepkit/utils';
 
 import { hasSession } from './batches.js';
 import { keyOfEvent, keyOfSession, type Row } from './index-part.js';
 import type { Head, LogIndex } from './log-index.js';
 import type { Contents } from './replay.js';
+
+const STORED_WITHOUT_DETAILS: Original = {};
 
 interface Submission {
   readonly events: readonly WireEvent[];
@@ -58,12 +61,15 @@ export async function findOriginal(
   wire: WireEvent,
 ): Promise<Original | undefined> {
   for await (const { part, entry } of index.find(keyOfEvent(wire.event))) {
-    for await (const original of readEvents(index, [...part.rowsOf(entry)].slice(-1))) {
+    // An entry only records the sender of its last row.
+    const lastRow = [...part.rowsOf(entry)].slice(-1);
+    for await (const original of readEvents(index, lastRow)) {
       const isSame = dedupeKey(original.event) === dedupeKey(wire.event);
-      if (isSame) return { wire: original, sender: entry.sender ?? '' };
+      if (isSame) return defined({ wire: original, sender: entry.sender });
     }
   }
-  return buffer.has(wire) ? (buffer.findForeign(wire) ?? {}) : undefined;
+  if (!buffer.has(wire)) return undefined;
+  return buffer.findForeign(wire) ?? STORED_WITHOUT_DETAILS;
 }
 
 /** A resend is unchanged, so beyond the buffer, it's enough to look at its own position. */
