@@ -1,8 +1,8 @@
 import { openHistory } from '@aepkit/history';
 import { type Commands, createRouter, type EventLog, memoryLog, type Sharing } from '@aepkit/hub';
-import { openFileLog } from '@aepkit/log-jsonl';
+import { LogError, openFileLog } from '@aepkit/log-jsonl';
 import { openPostgresLog } from '@aepkit/log-postgres';
-import { tempDir } from '@aepkit/testkit';
+import { buildWire, tempDir } from '@aepkit/testkit';
 import { hasPostgres, startPostgres } from '@aepkit/testkit/postgres';
 import { expect, it, onTestFinished } from 'vitest';
 
@@ -78,6 +78,23 @@ it('the example of a shared log keeps the contract', async () => {
   });
 });
 
+/** What our own logs have in common beyond the contract, so that one can replace another. */
+async function expectCommonApi(
+  open: (options: { buffer: number }) => Promise<EventLog & AsyncDisposable>,
+) {
+  const log = await open({ buffer: 7 });
+  await log[Symbol.asyncDispose]();
+  expect(log.buffer).toBe(7);
+  const append = log.append([buildWire()]);
+  await expect(append).rejects.toBeInstanceOf(LogError);
+  await expect(append).rejects.toMatchObject({ code: 'closed' });
+}
+
+it('the log in files has the same options and errors as the others', async () => {
+  await using dir = await tempDir();
+  await expectCommonApi((options) => openFileLog({ path: dir.file('log'), ...options }));
+});
+
 it('the log in PostgreSQL keeps all of the contract', async ({ skip }) => {
   skip(!hasPostgres, 'needs PostgreSQL');
   const { url, password, remove } = await startPostgres();
@@ -86,6 +103,7 @@ it('the log in PostgreSQL keeps all of the contract', async ({ skip }) => {
     failed: [],
     skipped: [],
   });
+  await expectCommonApi((options) => openPostgresLog({ url, password, ...options }));
 });
 
 it.each<[string, (log: EventLog) => Partial<EventLog>]>([

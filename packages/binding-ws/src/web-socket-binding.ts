@@ -126,6 +126,10 @@ export class WebSocketBinding {
     cancelTimeout();
   }
 
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.close();
+  }
+
   #checkRoom({ sender }: Caller): void {
     if (this.#isClosed) {
       throw new RouteError(503, 'unavailable', 'The endpoint is shutting down.', {

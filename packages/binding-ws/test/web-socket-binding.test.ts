@@ -395,7 +395,7 @@ describe('a connection', () => {
   it('closing the binding alone closes all connections and rejects new ones', async () => {
     const { client, binding, port } = await endpoint();
     const peer = await client({ hello: CONSUMER });
-    const closed = binding.close();
+    const closed = binding[Symbol.asyncDispose]();
     const late = await rawClient(port);
     late.write(upgradeRequest());
     expect(await late.closed()).toMatch(/^HTTP\/1\.1 503 /);

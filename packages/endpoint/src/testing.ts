@@ -75,7 +75,7 @@ export interface TestResponse<Body = unknown> {
   readonly body: Body;
 }
 
-export interface TestEndpoint extends Endpoint, AsyncDisposable {
+export interface TestEndpoint extends Endpoint {
   /** What the plugins got in `setup`. */
   readonly host: Omit<Host, 'provide'>;
   /** The data folder. */

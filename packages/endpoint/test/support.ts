@@ -72,7 +72,6 @@ export async function serve(
       await replaceFile(tokenFile, lines.join(''));
       await endpoint.reload();
     },
-    [Symbol.asyncDispose]: () => endpoint.close(),
   };
 }
 

@@ -61,14 +61,14 @@ export function followLog(
   name: string,
   handler: FollowHandler,
   options: FollowOptions = {},
-): Follower {
+): Follower & AsyncDisposable {
   assertLog(log);
   const report = (error: unknown): void => reportFailure(error, options);
   const graceMs = Math.min(
     checkDuration('graceMs', options.graceMs ?? DEFAULT_GRACE_MS),
     MAX_GRACE_MS,
   );
-  if (isWorkerd()) return followCommits(log, handler, report);
+  if (isWorkerd()) return disposable(followCommits(log, handler, report));
 
   const closing = new AbortController();
   const following = { log, name, handler, report, start: log.offset(), closing: closing.signal };
@@ -91,12 +91,16 @@ export function followLog(
     }
     await leader.close();
   }
-  return {
+  return disposable({
     close() {
       closed ??= close();
       return closed;
     },
-  };
+  });
+}
+
+function disposable(follower: Follower): Follower & AsyncDisposable {
+  return { ...follower, [Symbol.asyncDispose]: () => follower.close() };
 }
 
 function followCommits(

@@ -222,3 +222,14 @@ it('on Cloudflare Workers, a call that was cancelled with its request holds up n
   for (const seq of [0, 1]) await append(log, at(seq));
   expect(seqs).toEqual([1]);
 });
+
+it('`await using` closes a follower', async () => {
+  const log = memoryLog();
+  const handler = vi.fn();
+  {
+    await using _follower = followLog(log, 'test', handler);
+    await append(log, at(0));
+  }
+  await append(log, at(1));
+  expect(handler).toHaveBeenCalledOnce();
+});

@@ -135,7 +135,7 @@ describe('close', () => {
     connection.subscribe({ id: 's' });
     const last = buildWire({ session: 'x', seq: 9 });
     const receipt = hub.ingest([last], POST);
-    const closed = hub.close();
+    const closed = hub[Symbol.asyncDispose]();
     expect(hub.close()).toBe(closed);
     await expect(hub.ingest([buildWire()], POST)).rejects.toThrow(
       expect.objectContaining({ code: 'closing' }),

@@ -130,6 +130,10 @@ export class Spool {
     await Promise.allSettled([this.#appends, this.#draining]);
   }
 
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.close();
+  }
+
   async #append(lines: readonly SpoolLine[], label: string): Promise<AppendOutcome> {
     try {
       return await appendLines(this.#folder, lines, label);

@@ -169,7 +169,7 @@ describe('append and drain', () => {
       { maxLines: 1 },
     );
     await begun.promise;
-    const closed = spool.close();
+    const closed = spool[Symbol.asyncDispose]();
     go.resolve(undefined);
     await closed;
     expect(await running).toEqual({ delivered: 1, left: true, busy: false });
