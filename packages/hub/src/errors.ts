@@ -151,3 +151,12 @@ export function evictedError(): LogError {
     'Events in this replay were deleted. Resume from the last position that you received',
   );
 }
+
+/** Passes on a buffer's replay, and reports an eviction with a `LogError`, as every log does. */
+export function* withLogErrors<T>(chunks: Iterable<T>): Generator<T> {
+  try {
+    yield* chunks;
+  } catch (error) {
+    throw ownString(error, 'code') === 'replay-evicted' ? evictedError() : error;
+  }
+}

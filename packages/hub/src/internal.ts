@@ -19,6 +19,7 @@ export {
   UPPER_BOUND,
 } from './durable/replay-rules.js';
 export { formatLimit, UnsetLimitError } from './durable/retention.js';
+export { withLogErrors } from './errors.js';
 export { assertLog, replayRemaining, splitCursor } from './event-log.js';
 export { FairMap, toKey } from './fair-map.js';
 export { IngestQueue } from './ingest-queue.js';

@@ -3,6 +3,7 @@ import { comparePositions, type Position, positionOf, type SeqPosition } from '@
 import { lowestPositions } from '@aepkit/envelope/internal';
 import type { LogOffset, Replayed, ReplayFrom, ReplayHint } from '@aepkit/hub';
 import { evictedError, wantsSession } from '@aepkit/hub/durable';
+import { withLogErrors } from '@aepkit/hub/internal';
 
 import { SLOTS, toRows } from './format.js';
 import type { Reader } from './reader.js';
@@ -28,9 +29,10 @@ export async function* replay(
     if (bufferEnd === undefined) throw evictedError();
     const findPeak = (session: string) =>
       wantsSession(hint, session) ? view.findPeak(session, end) : undefined;
-    yield* markMissingEnds(view.buffer.replay(from, bufferEnd, hint), from.positions, findPeak);
+    const chunks = withLogErrors(view.buffer.replay(from, bufferEnd, hint));
+    yield* markMissingEnds(chunks, from.positions, findPeak);
   } else if (bufferEnd !== undefined && view.isComplete && stream.first === 1) {
-    yield* view.buffer.replay(from, bufferEnd, hint);
+    yield* withLogErrors(view.buffer.replay(from, bufferEnd, hint));
     // The buffer passes over what a session has lost before its turn.
     if (view.buffer.stats().evicted > 0) throw evictedError();
   } else {
