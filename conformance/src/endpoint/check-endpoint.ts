@@ -1,4 +1,4 @@
-import { checkDuration, ownString, sanitizeLine } from '@aepkit/utils';
+import { checkDuration, isInstance, ownString, sanitizeLine } from '@aepkit/utils';
 import { errorCode } from '@aepkit/utils/files';
 
 import { CONTROL_CHECKS } from './control-checks.js';
@@ -98,7 +98,7 @@ async function discover(target: ResolvedTarget): Promise<Message | undefined> {
 
 /** `fetch` hides the real reason in `cause`, which may have a code but no message. */
 function describeError(error: unknown): string {
-  if (!(error instanceof Error)) return String(error);
-  const cause = error.cause instanceof Error ? error.cause : error;
+  if (!isInstance(error, Error)) return String(error);
+  const cause = isInstance(error.cause, Error) ? error.cause : error;
   return cause.message === '' ? (errorCode(cause) ?? cause.name) : cause.message;
 }

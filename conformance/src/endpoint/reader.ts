@@ -2,7 +2,7 @@
 // mistakes, which would hide failures.
 import { once } from 'node:events';
 
-import { ignoreErrors, isObject, systemTimers, Wakeup, within } from '@aepkit/utils';
+import { ignoreErrors, isInstance, isObject, systemTimers, Wakeup, within } from '@aepkit/utils';
 import { createParser, type EventSourceMessage } from 'eventsource-parser';
 import { type ClientOptions, WebSocket } from 'ws';
 
@@ -121,7 +121,7 @@ export abstract class Reader {
     for (let index = start; ; index += 1) {
       while (index >= this.received.length && this.#end === undefined) await this.#change.wait();
       const item = this.received[index];
-      if (item === undefined && this.#end instanceof Error) throw this.#end;
+      if (item === undefined && isInstance(this.#end, Error)) throw this.#end;
       if (item === undefined || test(item.message)) return item;
     }
   }

@@ -1,5 +1,5 @@
 import { assertLog } from '@aepkit/hub/internal';
-import { systemTimers, within } from '@aepkit/utils';
+import { errorMessage, systemTimers, within } from '@aepkit/utils';
 
 import type { CheckResult } from '../endpoint/target.js';
 import { CATCH_UP_CHECKS } from './catch-up-checks.js';
@@ -55,6 +55,6 @@ async function runCheck({ needs, run }: LogCheck, trial: LogTrial): Promise<Outc
     await run(log, trial);
     return { result: 'passed' };
   } catch (error) {
-    return { result: 'failed', detail: error instanceof Error ? error.message : String(error) };
+    return { result: 'failed', detail: errorMessage(error) };
   }
 }

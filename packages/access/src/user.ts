@@ -1,6 +1,6 @@
 import { type Capture, CAPTURES } from '@aepkit/envelope';
 import { isCapture } from '@aepkit/envelope/internal';
-import { defined } from '@aepkit/utils';
+import { defined, isInstance } from '@aepkit/utils';
 
 import { type Principal, SCOPES } from './principal.js';
 import { isScopeList } from './tokens.js';
@@ -61,7 +61,7 @@ const MEMBERS: Record<keyof User, readonly [(value: unknown) => boolean, expecte
   ],
   ceiling: [(value) => value === undefined || isCapture(value), `one of ${CAPTURES.join(', ')}`],
   expires: [
-    (value) => value === undefined || (value instanceof Date && !Number.isNaN(value.getTime())),
+    (value) => value === undefined || (isInstance(value, Date) && !Number.isNaN(value.getTime())),
     'a valid Date',
   ],
 };

@@ -1,6 +1,6 @@
 // One call of `generateText` or `streamText`, reported as a turn.
 import type { Run, RunOptions, Session, ToolCall } from '@aepkit/emitter';
-import { MAX_TIMER_MS, own, withResolvers } from '@aepkit/utils';
+import { isInstance, MAX_TIMER_MS, own, withResolvers } from '@aepkit/utils';
 import type {
   ContentPart,
   LanguageModelUsage,
@@ -251,7 +251,7 @@ export class Turn {
 
 /** The SDK shows the reason to the model. */
 function toDenial(error: unknown): ToolApprovalStatus {
-  return error instanceof Error ? { type: 'denied', reason: error.message } : 'denied';
+  return isInstance(error, Error) ? { type: 'denied', reason: error.message } : 'denied';
 }
 
 /** The connection to the collector doesn't keep the process alive, so waiting for a person must. */

@@ -2,7 +2,7 @@ import { constants } from 'node:buffer';
 import { promisify } from 'node:util';
 import { brotliDecompress, gunzip, inflate as inflateDeflate, type Zlib } from 'node:zlib';
 
-import { BoundedMap, serial } from '@aepkit/utils';
+import { BoundedMap, isInstance, serial } from '@aepkit/utils';
 
 import type { Coding } from './content-headers.js';
 import { bodyTooLarge, overloaded, rejection } from './http-statuses.js';
@@ -53,7 +53,7 @@ export async function inflate(
   const maxOutputLength = Math.min(maxBytes, constants.MAX_LENGTH);
   const options = { maxOutputLength, chunkSize: CHUNK_BYTES, info: true };
   const result: unknown = await DECOMPRESSORS[coding](bytes, options).catch((error: unknown) => {
-    throw error instanceof RangeError ? bodyTooLarge(maxBytes, 'inflated') : malformed(coding);
+    throw isInstance(error, RangeError) ? bodyTooLarge(maxBytes, 'inflated') : malformed(coding);
   });
   const { buffer, engine } = result as Inflated;
   // zlib ignores trailing data, so any Events in it would be acknowledged but lost.

@@ -1,6 +1,6 @@
 import { EnvelopeError, parseEvent } from '@aepkit/envelope';
 import { DEFAULT_MAX_BYTES, isSupportedVersion } from '@aepkit/envelope/internal';
-import { checkInteger, checkLimit, LineBuffer, own, tryParseJson } from '@aepkit/utils';
+import { checkInteger, checkLimit, isInstance, LineBuffer, own, tryParseJson } from '@aepkit/utils';
 
 import type { JsonlItem, JsonlLineRange } from './items.js';
 import { splitLines } from './split-lines.js';
@@ -163,7 +163,7 @@ export class JsonlReader {
 
 /** Offsets are in bytes, and a decoded string has lost its original byte length. */
 export function checkChunk(chunk: unknown): void {
-  if (!(chunk instanceof Uint8Array)) {
+  if (!isInstance(chunk, Uint8Array)) {
     throw new TypeError('a chunk must be a Uint8Array. Open the stream without an encoding');
   }
 }

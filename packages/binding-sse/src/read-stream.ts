@@ -1,7 +1,7 @@
 import type { StreamItem, StreamMessage, StreamRequest, SubscribeRequest } from '@aepkit/binding';
 import { assertOptions, ResponseError, toStreamRequest } from '@aepkit/binding/internal';
 import { parseEvent } from '@aepkit/envelope';
-import { CodedError, resolveLimits, systemTimers, within } from '@aepkit/utils';
+import { CodedError, isInstance, resolveLimits, systemTimers, within } from '@aepkit/utils';
 import { requestUrl } from '@aepkit/utils/http';
 
 import { DEFAULT_MAX_MESSAGE_BYTES, openStream, type OpenStreamOptions } from './open-stream.js';
@@ -91,7 +91,7 @@ export async function* readStream(
 }
 
 function throwStreamError(cause: unknown): never {
-  if (cause instanceof RangeError) throw new StreamError('too-large', cause.message);
+  if (isInstance(cause, RangeError)) throw new StreamError('too-large', cause.message);
   throw new StreamError('cut', 'the stream broke off', { cause });
 }
 

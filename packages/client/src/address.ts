@@ -1,3 +1,5 @@
+import { isInstance } from '@aepkit/utils';
+
 import type { ClientOptions } from './client.js';
 import { ClientError } from './errors.js';
 
@@ -36,7 +38,7 @@ export function resolveTarget<Target extends object>(
     } catch (error) {
       throw new ClientError(
         'network',
-        error instanceof Error ? error.message : 'the address lookup failed',
+        isInstance(error, Error) ? error.message : 'the address lookup failed',
       );
     }
   };

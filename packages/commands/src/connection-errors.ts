@@ -1,5 +1,5 @@
 import type { ClientError } from '@aepkit/client/http';
-import { ownString } from '@aepkit/utils';
+import { isInstance, ownString } from '@aepkit/utils';
 import { errorCode } from '@aepkit/utils/files';
 
 import { CliError } from './command.js';
@@ -58,8 +58,8 @@ export function describeSendError(
 
 /** Extracts the reason for a failed request, which `fetch` hides in `cause`. */
 export function describeCause(error: unknown): string {
-  if (!(error instanceof Error)) return String(error);
-  const cause = error.cause instanceof Error ? error.cause : error;
+  if (!isInstance(error, Error)) return String(error);
+  const cause = isInstance(error.cause, Error) ? error.cause : error;
   const code = errorCode(cause) ?? '';
   // `tlsHint` matches on the code rather than the message.
   return tlsHint(code) !== undefined || cause.message === '' ? code : cause.message;

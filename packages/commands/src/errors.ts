@@ -1,7 +1,7 @@
 // Maps library errors to a message and an exit code. Libraries say what happened, and this file
 // adds what to do about it, since only the CLI knows its flags. Errors are matched by name and
 // code, because importing their classes would load every package on startup.
-import { own } from '@aepkit/utils';
+import { isInstance, own } from '@aepkit/utils';
 import { errorCode } from '@aepkit/utils/files';
 
 import { CliError, EXIT } from './command.js';
@@ -73,7 +73,7 @@ const FILE_ADVICE = 'Check the path, its permissions and the free space';
 
 /** Converts any error to one with a human-readable message and an exit code. */
 export function toCliError(error: unknown): CliError {
-  if (!(error instanceof Error)) return new CliError(String(error));
+  if (!isInstance(error, Error)) return new CliError(String(error));
   if (own(error, 'syscall') === 'uv_cwd') {
     return new CliError('the current folder was removed. Change to a folder that exists');
   }
@@ -93,7 +93,7 @@ function exitCodeOf(error: Error): number {
 /** Whether this is a file system error to which no wrapper has appended its own advice. */
 function endsWithFileError(error: Error): boolean {
   const { cause } = error;
-  if (cause instanceof Error) {
+  if (isInstance(cause, Error)) {
     return error.message.endsWith(cause.message) && endsWithFileError(cause);
   }
   if (!('syscall' in error)) return false;

@@ -1,6 +1,6 @@
 // A tool call of a turn: its Events, and the question that lets a person allow it.
 import type { ErrorInfo, ToolRef } from '@aepkit/taxonomy';
-import { defined, ignoreErrors } from '@aepkit/utils';
+import { defined, ignoreErrors, isInstance } from '@aepkit/utils';
 
 import { validateSubject } from './check-input.js';
 import type { RunScope } from './current-run.js';
@@ -151,7 +151,7 @@ function formatPermissionPrompt(name: string, args: unknown): string {
 }
 
 function losslessReplacer(_name: string, value: unknown): unknown {
-  if (typeof value === 'bigint' || value instanceof RegExp || value instanceof Error) {
+  if (typeof value === 'bigint' || isInstance(value, RegExp) || isInstance(value, Error)) {
     return String(value);
   }
   if (typeof value === 'number' && !Number.isFinite(value)) return String(value);

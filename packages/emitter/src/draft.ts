@@ -16,7 +16,7 @@ import {
 } from '@aepkit/envelope/internal';
 import { typeEntry } from '@aepkit/taxonomy';
 import { categoryOf, ceilingOf, type Ceilings, lowerLevel } from '@aepkit/taxonomy/internal';
-import { defined, ignoreErrors, isObject, memberPath, own } from '@aepkit/utils';
+import { defined, ignoreErrors, isInstance, isObject, memberPath, own } from '@aepkit/utils';
 
 import { copyArgument, validateIdentifier, validateSubject } from './check-input.js';
 import type { SessionEnd } from './emission.js';
@@ -185,7 +185,7 @@ function currentTime(): string {
 
 function formatTime(time: unknown = currentTime()): string {
   if (typeof time === 'string') return time;
-  if (time instanceof Date && !Number.isNaN(time.getTime())) return time.toISOString();
+  if (isInstance(time, Date) && !Number.isNaN(time.getTime())) return time.toISOString();
   throw new EmitterError('invalid-attribute', 'must be an RFC 3339 string or a Date', {
     path: '$.time',
   });

@@ -4,6 +4,7 @@ import type { ErrorInfo } from '@aepkit/taxonomy';
 import {
   defined,
   ignoreErrors,
+  isInstance,
   isNonEmptyString,
   isObject,
   own,
@@ -55,7 +56,7 @@ export function maskError(
 export function toWarning(heading: string, error: unknown): Error {
   // `fetch` has its reason in `cause`.
   const cause = ignoreErrors(() => (error as Error).cause);
-  const reason = cause instanceof Error ? ` (${toText(cause)})` : '';
+  const reason = isInstance(cause, Error) ? ` (${toText(cause)})` : '';
   const text = `${heading}: ${toText(error)}${reason}`;
   // It may quote a customer's text, which must not forge lines in the server's log.
   return new Error(sanitizeLine(text, MAX_WARNING_LENGTH), { cause: error });

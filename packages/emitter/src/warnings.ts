@@ -1,6 +1,6 @@
 // Our libraries never write to the console, except here: without a handler, Events would be lost
 // and nobody would know.
-import { BoundedMap, ignoreErrors } from '@aepkit/utils';
+import { BoundedMap, ignoreErrors, isInstance } from '@aepkit/utils';
 
 /** A custom transport can make up any number of error codes. */
 const MAX_CAUSES = 1000;
@@ -31,7 +31,7 @@ export function notify<Args extends unknown[]>(
   ...args: Args
 ): unknown {
   const result = ignoreErrors(() => handler?.(...args));
-  if (result instanceof Promise) result.catch(() => undefined);
+  if (isInstance(result, Promise)) result.catch(() => undefined);
   return result;
 }
 

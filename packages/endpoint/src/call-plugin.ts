@@ -1,4 +1,4 @@
-import { errorMessage, systemTimers, within } from '@aepkit/utils';
+import { errorMessage, isInstance, systemTimers, within } from '@aepkit/utils';
 
 import { EndpointError, type EndpointErrorCode } from './errors.js';
 
@@ -30,7 +30,7 @@ export async function callPlugin<T>(
     if (outcome === undefined) throw new Error(`it took more than ${timeoutMs / 1000} seconds`);
     return outcome.result;
   } catch (error) {
-    if (error instanceof Error && USER_FACING_ERRORS.has(error.name)) throw error;
+    if (isInstance(error, Error) && USER_FACING_ERRORS.has(error.name)) throw error;
     const [firstLine = ''] = errorMessage(error).trim().split('\n', 1);
     throw new EndpointError(code, `${problem}: ${firstLine}`, { cause: error });
   }

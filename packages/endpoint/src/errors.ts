@@ -1,4 +1,4 @@
-import { CodedError, errorMessage, ownString } from '@aepkit/utils';
+import { CodedError, errorMessage, isInstance, ownString } from '@aepkit/utils';
 
 /**
  * Why an endpoint failed to start.
@@ -51,7 +51,7 @@ export function wrapErrors<T>(
   };
   try {
     const result = step();
-    return result instanceof Promise ? (result.catch(fail) as T) : result;
+    return isInstance(result, Promise) ? (result.catch(fail) as T) : result;
   } catch (error) {
     return fail(error);
   }

@@ -22,7 +22,7 @@ import {
   type StateStore,
 } from '@aepkit/plugin';
 import { SILENT_LOGGER } from '@aepkit/server/internal/wiring';
-import { serial, Wakeup } from '@aepkit/utils';
+import { isInstance, serial, Wakeup } from '@aepkit/utils';
 import { replaceFile } from '@aepkit/utils/files';
 
 import type { Store } from './definition.js';
@@ -261,7 +261,7 @@ async function send<Body>(
   url: string,
   { body, headers, signal }: CallOptions,
 ): Promise<TestResponse<Body>> {
-  const isRaw = typeof body === 'string' || body instanceof Uint8Array;
+  const isRaw = typeof body === 'string' || isInstance(body, Uint8Array);
   const type = body === undefined ? {} : { 'content-type': 'application/json' };
   const outgoing = request(url, { method, headers: { ...type, ...headers }, agent: false, signal });
   outgoing.end(isRaw ? body : JSON.stringify(body));

@@ -1,4 +1,11 @@
-import { ignoreErrors, isNonEmptyString, isObject, own, ownString } from '@aepkit/utils';
+import {
+  ignoreErrors,
+  isInstance,
+  isNonEmptyString,
+  isObject,
+  own,
+  ownString,
+} from '@aepkit/utils';
 import { type CryptoKey, exportJWK, generateKeyPair, importJWK, type JWK } from 'jose';
 
 import { IdentityError } from './errors.js';
@@ -67,7 +74,7 @@ export async function importKey(jwk: unknown, type: 'private' | 'public'): Promi
   const key = await importJWK(jwk as JWK, alg).catch((cause: unknown) => {
     throw new IdentityError('invalid-key', `the key is not a valid ${alg} JWK`, { cause });
   });
-  if (key instanceof Uint8Array || key.type !== type) {
+  if (isInstance(key, Uint8Array) || key.type !== type) {
     throw new IdentityError('invalid-key', `expected a ${type} key`);
   }
   return { alg, operator, key };

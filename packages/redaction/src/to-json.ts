@@ -1,6 +1,6 @@
 // The rules only read JSON, so a log record is converted first. `JSON.stringify` alone would drop
 // the message of an Error, and spell out a Buffer in numbers that no rule recognizes.
-import type { JsonValue } from '@aepkit/utils';
+import { isInstance, type JsonValue } from '@aepkit/utils';
 
 import { MAX_DEPTH } from './json-reader.js';
 
@@ -60,6 +60,6 @@ function membersOf(value: object, tag: string): [name: string, item: unknown][] 
   if (DICTIONARIES.has(tag)) {
     return Array.from(value as Map<unknown, unknown>, ([name, item]) => [String(name), item]);
   }
-  if (tag !== 'Error' && !(value instanceof Error)) return Object.entries(value);
+  if (!isInstance(value, Error)) return Object.entries(value);
   return [...ERROR_MEMBERS, ...Object.keys(value)].map((name) => [name, Reflect.get(value, name)]);
 }

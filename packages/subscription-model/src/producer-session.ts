@@ -1,5 +1,5 @@
 import type { JsonObject } from '@aepkit/envelope';
-import { defined, own, ownString } from '@aepkit/utils';
+import { defined, isInstance, own, ownString } from '@aepkit/utils';
 
 import { compileFilter } from './compile-filter.js';
 import { FilterError, readWireError, type WireError, wireError } from './errors.js';
@@ -330,7 +330,7 @@ export class ProducerSession implements Session {
     } catch (error) {
       reader = reportFailure(error);
     }
-    if (reader instanceof Promise) {
+    if (isInstance(reader, Promise)) {
       reader.then(onOpened, (error: unknown) => onOpened(reportFailure(error)));
     } else {
       onOpened(reader);

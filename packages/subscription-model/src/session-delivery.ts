@@ -1,3 +1,5 @@
+import { isInstance } from '@aepkit/utils';
+
 import { DeliveryWindow } from './delivery-window.js';
 import { isEvicted, wireError } from './errors.js';
 import type { StreamEntry, StreamPosition, StreamReader } from './event-stream.js';
@@ -132,7 +134,7 @@ export class SessionDelivery {
         }
         const reader = this.#currentReader(backlog);
         const next = reader.next();
-        const entries = next instanceof Promise ? await next : next;
+        const entries = isInstance(next, Promise) ? await next : next;
         if (entries !== undefined) backlog.buffered = entries.toReversed();
         // `remove` may have discarded the backlog during the read.
         else if (this.#backlogs.has(backlog)) this.#finishReader(backlog, reader.upTo);

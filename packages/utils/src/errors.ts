@@ -1,3 +1,5 @@
+import { isInstance } from './realms.js';
+
 /** The base class for aepkit's errors. Match on `code`, never on the message. */
 export class CodedError<Code extends string> extends Error {
   readonly code: Code;
@@ -15,7 +17,7 @@ export class CodedError<Code extends string> extends Error {
  */
 export function isStatusError(value: unknown, name: string): boolean {
   return (
-    value instanceof Error &&
+    isInstance(value, Error) &&
     value.name === name &&
     'status' in value &&
     typeof value.status === 'number'
@@ -24,5 +26,5 @@ export function isStatusError(value: unknown, name: string): boolean {
 
 /** Returns the message of any thrown value. */
 export function errorMessage(error: unknown): string {
-  return error instanceof Error ? error.message : String(error);
+  return isInstance(error, Error) ? error.message : String(error);
 }

@@ -15,6 +15,7 @@ import { homedir } from 'node:os';
 import { basename, dirname, join, resolve } from 'node:path';
 
 import { CodedError } from './errors.js';
+import { isInstance } from './realms.js';
 
 /** The errors that Windows returns for renaming or replacing an open file. */
 const IN_USE_CODES = ['EPERM', 'EACCES', 'EBUSY'];
@@ -25,7 +26,7 @@ const MAX_LINKS = 40;
 
 /** Returns the code of a system error, such as `ENOENT`. */
 export function errorCode(error: unknown): string | undefined {
-  return error instanceof Error && 'code' in error && typeof error.code === 'string'
+  return isInstance(error, Error) && 'code' in error && typeof error.code === 'string'
     ? error.code
     : undefined;
 }

@@ -4,6 +4,7 @@ import { isMainThread, parentPort, Worker, type WorkerOptions } from 'node:worke
 
 import { CodedError } from './errors.js';
 import { heapLimit } from './heap.js';
+import { isInstance } from './realms.js';
 import { type Resolvers, withResolvers } from './tasks.js';
 
 /** Functions by name. Their arguments and results must be cloneable, as for `postMessage`. */
@@ -195,7 +196,7 @@ function send(message: ThreadMessage): void {
 
 /** `postMessage` would clone an error without its `code`. */
 function copyError(error: unknown): object {
-  if (!(error instanceof Error)) return { message: String(error) };
+  if (!isInstance(error, Error)) return { message: String(error) };
   const { name, message, stack } = error;
   const scalarProperties = Object.entries(error).filter(([, value]) =>
     ['string', 'number'].includes(typeof value),

@@ -21,6 +21,7 @@ export function checkSource(source: unknown): void {
 /** Unlike `instanceof`, also accepts arrays from other realms, such as an iframe or `node:vm`. */
 export function isBytes(value: unknown): value is Uint8Array {
   return (
+    // eslint-disable-next-line no-restricted-syntax -- only the fast path
     value instanceof Uint8Array ||
     (ArrayBuffer.isView(value) && Object.prototype.toString.call(value) === '[object Uint8Array]')
   );

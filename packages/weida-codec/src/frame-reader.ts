@@ -119,7 +119,7 @@ export class FrameReader {
     try {
       return this.#read(chunk);
     } catch (error) {
-      if (error instanceof Error) this.#failure = error;
+      this.#failure = error as Error;
       throw error;
     }
   }

@@ -1,5 +1,6 @@
 import { Readable } from 'node:stream';
 
+import { isInstance } from '@aepkit/utils';
 import { type Agreed, type DataFrame, encodeFrame, type Frame } from '@aepkit/weida-codec';
 
 import { noop, toWeidaError, WeidaError } from './errors.js';
@@ -54,7 +55,7 @@ export function isStreamed(payload: unknown): payload is AsyncIterable<unknown> 
 
 function asBytes(value: unknown): Uint8Array | undefined {
   if (typeof value === 'string') return Buffer.from(value);
-  if (value instanceof ArrayBuffer) return new Uint8Array(value);
+  if (isInstance(value, ArrayBuffer)) return new Uint8Array(value);
   return ArrayBuffer.isView(value)
     ? new Uint8Array(value.buffer, value.byteOffset, value.byteLength)
     : undefined;

@@ -1,4 +1,4 @@
-import { after, systemTimers } from '@aepkit/utils';
+import { after, isInstance, systemTimers } from '@aepkit/utils';
 
 import { WeidaError } from './errors.js';
 
@@ -192,7 +192,7 @@ export function onAbort(
 }
 
 function abortError(cause: unknown): WeidaError {
-  const isTimeout = cause instanceof Error && cause.name === 'TimeoutError';
+  const isTimeout = isInstance(cause, Error) && cause.name === 'TimeoutError';
   if (!isTimeout) return new WeidaError('canceled', undefined, { cause });
   return new WeidaError('timeout', 'the signal timed out. Check the server, or allow more time', {
     cause,

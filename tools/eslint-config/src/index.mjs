@@ -50,6 +50,12 @@ const CHILD_PROCESS = {
   message: 'Start programs with @aepkit/agents/installation/programs.',
 };
 
+/** Each realm has its own built-in classes, and under Jest, Node's aren't ours. */
+const BUILT_IN_INSTANCEOF = {
+  selector: `BinaryExpression[operator='instanceof'][right.name=/^(${Object.keys(globals.builtin).join('|')})$/]`,
+  message: 'Use isInstance from @aepkit/utils, which also accepts values from another realm.',
+};
+
 /** Test files share their workers, so a mock misses whatever an earlier file has loaded. */
 const MODULE_MOCK = {
   selector: "CallExpression[callee.object.name='vi'][callee.property.name=/^(doMock|mock)$/]",
@@ -136,6 +142,19 @@ export const config = defineConfig(
       'aepkit/layers': 'error',
       'no-console': 'error',
       'no-restricted-syntax': ['error', ...PACKED, WILDCARD_EXPORTS, CHILD_PROCESS],
+    },
+  },
+  {
+    // The kit runs inside other people's programs.
+    files: ['packages/*/src/**', 'conformance/src/**'],
+    rules: {
+      'no-restricted-syntax': [
+        'error',
+        ...PACKED,
+        WILDCARD_EXPORTS,
+        CHILD_PROCESS,
+        BUILT_IN_INSTANCEOF,
+      ],
     },
   },
   {

@@ -11,7 +11,7 @@ import {
 } from '@aepkit/envelope';
 import { captureRank, isVendorType } from '@aepkit/envelope/internal';
 import { type FieldSpec, gateData, hasContent, validatePayload } from '@aepkit/taxonomy';
-import { defined, isObject, own } from '@aepkit/utils';
+import { defined, isInstance, isObject, own } from '@aepkit/utils';
 
 import { ControlError } from './errors.js';
 
@@ -103,7 +103,7 @@ function serialize(command: AepEvent): WireEvent {
   try {
     return wireEvent(command);
   } catch (cause) {
-    const detail = cause instanceof Error ? cause.message : 'the command is not a valid Event';
+    const detail = isInstance(cause, Error) ? cause.message : 'the command is not a valid Event';
     throw new ControlError('invalid-command', detail, { cause });
   }
 }

@@ -7,7 +7,14 @@ import {
   type WireEvent,
 } from '@aepkit/envelope';
 import { captureRank, isAck } from '@aepkit/envelope/internal';
-import { after, BoundedMap, checkInteger, MAX_TIMER_MS, systemTimers } from '@aepkit/utils';
+import {
+  after,
+  BoundedMap,
+  checkInteger,
+  isInstance,
+  MAX_TIMER_MS,
+  systemTimers,
+} from '@aepkit/utils';
 
 import type { RejectReason } from './acks.js';
 import { checkCommand } from './command.js';
@@ -224,7 +231,7 @@ export class Inbox {
       this.#options.onIncident?.({ type, command: id, error });
     try {
       const result = call();
-      if (result instanceof Promise) result.catch(report);
+      if (isInstance(result, Promise)) result.catch(report);
       return result;
     } catch (error) {
       report(error);
@@ -304,7 +311,7 @@ export class Inbox {
       this.#precheck(command) ??
       this.#runCallback('decide-failed', command, () => this.#options.decide(command, sender)) ??
       BUSY;
-    if (!(decision instanceof Promise)) {
+    if (!isInstance(decision, Promise)) {
       this.#settle(key, command, decision);
       return 'decided';
     }

@@ -1,6 +1,6 @@
 import { createReadStream, existsSync } from 'node:fs';
 
-import { formatCount } from '@aepkit/utils';
+import { formatCount, isInstance } from '@aepkit/utils';
 import { type InspectedPart, inspectStreams } from '@aepkit/weida-codec';
 import { Command, Option } from '@commander-js/extra-typings';
 
@@ -85,7 +85,7 @@ function formatPartAsJson(part: InspectedPart): string {
 /** A JSON replacer that writes bigints as strings and bytes as hex. */
 function jsonReplacer(_name: string, value: unknown): unknown {
   if (typeof value === 'bigint') return value.toString();
-  return value instanceof Uint8Array ? Buffer.from(value).toString('hex') : value;
+  return isInstance(value, Uint8Array) ? Buffer.from(value).toString('hex') : value;
 }
 
 /** Reads literal hex digits, or a file or stdin (`-`) containing either raw bytes or hex. */
