@@ -1,5 +1,6 @@
 // The rules that keep our packages independent.
-import { readFileSync } from 'node:fs';
+import { globSync, readFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
 
 import { expect, it } from 'vitest';
 
@@ -70,9 +71,19 @@ it('the command installs nothing but itself', () => {
   expect(installedWith('@aepkit/cli')).toEqual(['@aepkit/cli']);
 });
 
-it('docs/kit/packages.md describes every published package', () => {
-  const page = readFileSync(PAGE, 'utf8');
-  expect([...installs.keys()].filter((name) => !page.includes(`[\`${name}\`](`))).toEqual([]);
+it('docs/kit/packages.md has the description of every published package', () => {
+  const page = readFileSync(PAGE, 'utf8').replaceAll('`', '');
+  const rows = page.matchAll(/^\| \[(\S+)\]\S+ +\| (.*?) +\|$/gm);
+  const listed = new Map(rows.map(([, name, text]) => [name, `${text}.`]));
+  for (const { name, description } of manifests) expect(listed.get(name), name).toBe(description);
+});
+
+it('packages/README.md links to every package beside it', () => {
+  const cwd = join(import.meta.dirname, '../../../packages');
+  const map = readFileSync(join(cwd, 'README.md'), 'utf8');
+  for (const path of globSync('*/package.json', { cwd })) {
+    expect(map).toContain(`](${dirname(path)})`);
+  }
 });
 
 it('docs/kit/packages.md says what each package installs', async () => {
