@@ -24,8 +24,8 @@ async function install(folder: string): Promise<void> {
   const modules = join(folder, 'node_modules');
   await cp(EXAMPLE, join(modules, 'aep-binding-line'), { recursive: true });
   await mkdir(join(modules, '@aepkit'));
-  const { dependencies } = JSON.parse(await readFile(join(EXAMPLE, 'package.json'), 'utf8'));
-  for (const name of Object.keys(dependencies)) {
+  const { peerDependencies } = JSON.parse(await readFile(join(EXAMPLE, 'package.json'), 'utf8'));
+  for (const name of Object.keys(peerDependencies)) {
     await symlink(join(ROOT, name.replace('@aepkit', 'packages')), join(modules, name), 'junction');
   }
 }
