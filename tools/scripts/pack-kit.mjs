@@ -19,6 +19,7 @@ import { join, relative } from 'node:path';
 import { getPackages } from '@manypkg/get-packages';
 
 import { KIT } from '../eslint-config/src/layers.mjs';
+import { withCommonJsTypes } from './commonjs-types.mjs';
 
 const ROOT = join(import.meta.dirname, '../..');
 
@@ -56,7 +57,7 @@ function toManifest({ scripts: _scripts, devDependencies: _development, ...manif
     Reflect.deleteProperty(dependencies, name);
     peerDependencies[name] = packable.get(name).packageJson.version;
   }
-  return { ...manifest, dependencies, peerDependencies };
+  return { ...withCommonJsTypes(manifest), dependencies, peerDependencies };
 }
 
 /** Returns the folder of the tarballs. */

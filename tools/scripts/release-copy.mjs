@@ -3,6 +3,8 @@
 import { cpSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename, join, posix } from 'node:path';
 
+import { withCommonJsTypes } from './commonjs-types.mjs';
+
 const SHARED_FILES = ['package.json', 'pnpm-workspace.yaml', '.changeset', 'LICENSE'];
 const NEVER_PACKED = new Set(['node_modules', '.turbo', 'test']);
 
@@ -45,7 +47,7 @@ export function copyForRelease({ rootDir, packages }, target, { repository, tag 
 function toPublishedManifest(manifest, { repository, tag, directory }) {
   return {
     keywords: ['aepkit', ...basename(manifest.name).split('-')],
-    ...manifest,
+    ...withCommonJsTypes(manifest),
     repository: { type: 'git', url: `git+${repository}.git`, directory },
     homepage: `${repository}/tree/${tag}/${directory}#readme`,
     bugs: `${repository}/issues`,

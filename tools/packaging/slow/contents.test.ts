@@ -107,22 +107,15 @@ describe.each(inject('packages'))('$name as a tarball', (each) => {
     expect(messages).toEqual([]);
   });
 
-  it('every entry resolves to types and code in an ES module', async () => {
+  it('every entry resolves to its types, with every kind of module resolution', async () => {
     if (!isLibrary) return;
     const types = await checkPackage(
       createPackageFromTarballData(new Uint8Array(readFileSync(tarballPath(lab, each)))),
       { entrypoints: [...each.entries] },
     );
     if (types.types === false) expect.fail('the tarball has no types');
-    // The packages are for ES modules only.
-    expect(
-      types.problems.filter(
-        (problem) =>
-          !(
-            'resolutionKind' in problem && ['node10', 'node16-cjs'].includes(problem.resolutionKind)
-          ),
-      ),
-    ).toEqual([]);
+    // There's no CommonJS build, since Node's `require` loads ES modules.
+    expect(types.problems.filter(({ kind }) => kind !== 'CJSResolvesToESM')).toEqual([]);
   });
 
   // knip checks the imports of the sources. A bundle also has those of other packages.

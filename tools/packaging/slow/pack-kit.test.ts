@@ -7,7 +7,7 @@ import { needs } from '@aepkit/testkit/system';
 import { expect, inject, it, onTestFinished } from 'vitest';
 
 import { command, retry, succeed } from '../src/command.js';
-import { ROOT } from '../src/workspace.js';
+import { readManifest, ROOT } from '../src/workspace.js';
 
 const node = inject('nodes')[0]?.path ?? process.execPath;
 const SCRIPT = join(ROOT, 'tools/scripts/pack-kit.mjs');
@@ -45,6 +45,7 @@ it.each([
     rmSync(join(before, 'node_modules'), { recursive: true });
     renameSync(before, cwd);
     await shell(reinstall, cwd);
+    expect(readManifest(join(cwd, 'node_modules/@aepkit/client'))).toHaveProperty('typesVersions');
 
     const [server, agent, watch] = PAGE.match(/(?<=^```js\n)[^]*?(?=^```$)/gm)!;
     const env = { AEP_TOKEN: 'a-token-for-first-steps', PORT: '0', AEP_URL: '' };

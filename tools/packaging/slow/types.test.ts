@@ -1,9 +1,11 @@
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { describe, expect, inject, it } from 'vitest';
 
 import { command } from '../src/command.js';
-import { typeScriptConfigs } from '../src/typescript.js';
+import { download } from '../src/pnpm.js';
+import { commonJsConfig, OLDEST_TYPESCRIPT, typeScriptConfigs } from '../src/typescript.js';
 import { ROOT } from '../src/workspace.js';
 
 const TSC = join(ROOT, 'node_modules/typescript/bin/tsc');
@@ -27,4 +29,14 @@ describe('declarations, entries and README programs', () => {
       expect((stdout + stderr).replace(AI_SDK_ERROR, '')).toBe('');
     },
   );
+});
+
+it('entries compile with the oldest TypeScript and "module": "commonjs"', async () => {
+  await download(join(lab, 'oldest'), { typescript: OLDEST_TYPESCRIPT });
+  const name = 'tsconfig.commonjs.json';
+  writeFileSync(join(lab, name), JSON.stringify(commonJsConfig(inject('packages'))));
+  const args = ['oldest/node_modules/typescript/bin/tsc', '-p', name, '--pretty', 'false'];
+  const { code, stdout, stderr } = await command(process.execPath, args, { cwd: lab });
+  expect(code, 'the compiler was killed').not.toBeNull();
+  expect((stdout + stderr).replace(AI_SDK_ERROR, '')).toBe('');
 });

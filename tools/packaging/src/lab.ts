@@ -36,7 +36,12 @@ async function pack(packages: readonly Published[], lab: string): Promise<void> 
   await succeed(process.execPath, ['tools/scripts/prune-dist.mjs'], { cwd: ROOT });
 
   const filters = packages.map(({ name }) => `--filter=${name}`);
-  const flags = ['--config.ignore-scripts=true', '--recursive', ...filters];
+  const flags = [
+    '--config.ignore-scripts=true',
+    '--config.pnpmfile=tools/packaging/drivers/pnpmfile.mjs',
+    '--recursive',
+    ...filters,
+  ];
   await pnpm([...flags, 'pack', '--pack-destination', join(lab, 'tarballs')], { cwd: ROOT });
 }
 

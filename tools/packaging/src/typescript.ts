@@ -1,5 +1,4 @@
 import { globSync } from 'node:fs';
-import { join } from 'node:path';
 
 import type { Published } from './workspace.js';
 
@@ -7,6 +6,9 @@ interface Config {
   readonly compilerOptions: Readonly<Record<string, unknown>>;
   readonly files: readonly string[];
 }
+
+/** The oldest TypeScript that we support. docs/reference/compatibility.md names it. */
+export const OLDEST_TYPESCRIPT = '5.7.2';
 
 /** Settings for all consumers. They also check our declarations. */
 const STRICT = {
@@ -16,6 +18,8 @@ const STRICT = {
   noUncheckedIndexedAccess: true,
   verbatimModuleSyntax: true,
 } as const;
+
+const NODE_TYPES = { types: ['node'], typeRoots: ['types/node_modules/@types'] };
 
 /**
  * Returns one settings file for each kind of consumer, by file name. All packages are compiled
@@ -27,10 +31,9 @@ export function typeScriptConfigs(
   lab: string,
 ): Record<string, Config> {
   const configs: Record<string, Config> = {};
-  const nodeTypes = { types: ['node'], typeRoots: [join(lab, 'types/node_modules/@types')] };
   for (const pure of [true, false]) {
     const group = packages.filter((each) => each.pure === pure);
-    const environment = pure ? { types: [] } : nodeTypes;
+    const environment = pure ? { types: [] } : NODE_TYPES;
     const findFiles = (pattern: string): string[] =>
       globSync(
         group.map(({ short }) => `projects/${short}/${pattern}`),
@@ -66,7 +69,7 @@ export function typeScriptConfigs(
     // The walkthroughs are in JavaScript, so their own functions have no parameter types.
     compilerOptions: {
       ...STRICT,
-      ...nodeTypes,
+      ...NODE_TYPES,
       module: 'nodenext',
       target: 'esnext',
       checkJs: true,
@@ -76,4 +79,19 @@ export function typeScriptConfigs(
     files: globSync('projects/*/examples/*.mjs', { cwd: lab }),
   };
   return configs;
+}
+
+/** Returns the settings of an older server, with which TypeScript 5 ignores `exports`. */
+export function commonJsConfig(packages: readonly Published[]): Config {
+  return {
+    compilerOptions: {
+      ...STRICT,
+      ...NODE_TYPES,
+      module: 'commonjs',
+      target: 'es2022',
+      esModuleInterop: true,
+      verbatimModuleSyntax: false,
+    },
+    files: packages.map(({ short }) => `projects/${short}/entries.ts`),
+  };
 }

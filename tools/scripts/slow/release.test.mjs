@@ -144,6 +144,7 @@ describe('a release in a copy of the workspace (needs pnpm in PATH)', () => {
         version,
         repository: { url: `git+${REPOSITORY}.git` },
       });
+      expect(JSON.parse(manifest).types).toBe(packageJson.exports['.']?.types);
       expect(await read('LICENSE')).toContain('Apache License');
 
       const readme = await read('README.md');
