@@ -12,8 +12,8 @@ export type { PositionStore } from './resume/positions.js';
 export type { ResumeMode } from './resume/resume-plan.js';
 export type { SubscribeOptions, Subscription, SubscriptionStats } from './resume/subscription.js';
 export type {
-  ClosedReason,
   SocketClientOptions,
+  SocketClosedReason,
   SocketItem,
   SocketStatus,
 } from './socket/client-options.js';

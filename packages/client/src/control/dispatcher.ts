@@ -68,13 +68,6 @@ export type Observation =
   /** An Event that reports the command's result. */
   | { readonly type: 'outcome'; readonly command: string; readonly via: Link['via'] };
 
-/** An `error` frame as received. */
-export interface ErrorFrame {
-  readonly cause?: unknown;
-  readonly code?: unknown;
-  readonly detail?: unknown;
-}
-
 interface TrackedCommand {
   readonly wire: WireEvent;
   readonly target: string | undefined;
@@ -207,7 +200,7 @@ export class Dispatcher {
    * Takes an `error` frame, and returns whether it concerns one of this dispatcher's commands. Any
    * error code settles the command (AEP-0004 §4.2).
    */
-  refused(frame: ErrorFrame): boolean {
+  refused(frame: { cause?: unknown; code?: unknown; detail?: unknown }): boolean {
     const command = this.#commands.get(ownString(frame, 'cause') ?? '');
     if (command === undefined) return false;
     // An ack is final, whatever happens to a retry.

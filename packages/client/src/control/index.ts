@@ -22,7 +22,6 @@ export type {
   Rejection,
 } from './inbox.js';
 export type {
-  ErrorFrame,
   Observation,
   Dispatcher,
   DispatcherOptions,

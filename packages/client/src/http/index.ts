@@ -18,7 +18,7 @@ export type { SavedPosition } from '../resume/memory.js';
 export type { PositionStore } from '../resume/positions.js';
 export type { RequestClient } from '../resume/request-client.js';
 export type { ResumeMode } from '../resume/resume-plan.js';
-export type { ClosedReason, StreamOptions } from '../resume/stream-parts.js';
+export type { StreamClosedReason, StreamOptions } from '../resume/stream-parts.js';
 export type { StreamSubscription } from '../resume/stream-subscription.js';
 export type { SubscribeOptions, Subscription, SubscriptionStats } from '../resume/subscription.js';
 export type { HttpClientOptions } from './http-client.js';

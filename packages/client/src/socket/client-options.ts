@@ -34,15 +34,17 @@ import { routeUrl } from '../route-url.js';
  * - `overrun`: Events arrived faster than you read them, and the socket cannot be paused. The
  *   client reconnects when there is space.
  */
-export type ClosedReason =
+export type SocketClosedReason =
   'ended' | 'cut' | 'no-response' | 'silent' | 'unavailable' | 'protocol' | 'overrun';
 
 /** What a WebSocket subscription's `items()` yields. */
-export type SocketItem = ResumeItem<ClosedReason>;
+export type SocketItem = ResumeItem<SocketClosedReason>;
 
 /** The status of the connection that carries Events and commands. */
 export type SocketStatus =
-  { readonly type: 'open'; readonly endpoint: EndpointHello } | Closed<ClosedReason> | Rejected;
+  | { readonly type: 'open'; readonly endpoint: EndpointHello }
+  | Closed<SocketClosedReason>
+  | Rejected;
 
 const CLIENT_LIMITS = {
   /**

@@ -3,10 +3,14 @@ import { postTransport, type PostTransportOptions } from '../../src/http/post-tr
 import { sseTransport, type SseTransportOptions } from '../../src/http/sse-transport.js';
 import { BatchUploader } from '../../src/resume/batch-uploader.js';
 import type { ResumeItem } from '../../src/resume/items.js';
-import type { ClosedReason, StreamLimits, StreamOptions } from '../../src/resume/stream-parts.js';
+import type {
+  StreamClosedReason,
+  StreamLimits,
+  StreamOptions,
+} from '../../src/resume/stream-parts.js';
 import { StreamSubscription } from '../../src/resume/stream-subscription.js';
 
-export type SseItem = ResumeItem<ClosedReason>;
+export type SseItem = ResumeItem<StreamClosedReason>;
 export type SseOptions = SseTransportOptions & StreamOptions & StreamLimits;
 
 export function sseSubscription(options: SseOptions): StreamSubscription {
