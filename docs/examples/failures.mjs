@@ -3,7 +3,7 @@ import { readJsonl } from '@aepkit/binding-jsonl';
 
 const failures = compileFilter({ type: 'tool.failed' });
 for await (const line of readJsonl(process.stdin)) {
-  if (line.type === 'bad') console.error(`Line ${line.line}: ${line.message}`);
+  if (line.type === 'invalid') console.error(`Line ${line.line}: ${line.detail}`);
   if (line.type !== 'event' || !failures.matches(line.event)) continue;
   console.log(line.event.subject, line.event.data.error);
 }

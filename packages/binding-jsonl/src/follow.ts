@@ -9,7 +9,7 @@ export type {
   FollowedLine,
   FollowItem,
   FollowNote,
-  JsonlBadCode,
+  JsonlInvalidCode,
   JsonlItem,
   JsonlLineRange,
 } from './items.js';

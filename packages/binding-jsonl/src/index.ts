@@ -4,7 +4,7 @@ export { followJsonl, JsonlFollowError } from './follow.js';
 
 export type {
   ByteSource,
-  JsonlBadCode,
+  JsonlInvalidCode,
   JsonlItem,
   JsonlLineRange,
   JsonlReaderOptions,

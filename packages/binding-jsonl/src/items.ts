@@ -1,11 +1,11 @@
 // What readers and followers yield.
-import type { EnvelopeErrorCode, WireEvent } from '@aepkit/envelope';
+import type { EnvelopeErrorCode, EventItem, InvalidItem } from '@aepkit/envelope';
 
 /**
  * Why a line is not an Event: an error code of `@aepkit/envelope`, or `line-too-long` if it exceeds
  * `maxLineBytes`.
  */
-export type JsonlBadCode = EnvelopeErrorCode | 'line-too-long';
+export type JsonlInvalidCode = EnvelopeErrorCode | 'line-too-long';
 
 /** Line number and byte range of an item. */
 export interface JsonlLineRange {
@@ -23,17 +23,9 @@ export interface JsonlLineRange {
  */
 export type JsonlItem = JsonlLineRange &
   (
-    | ({ readonly type: 'event' } & WireEvent)
-    /**
-     * An invalid line, which the reader skips. `path` is the JSON path of the problem. `message`
-     * contains member names, but never values.
-     */
-    | {
-        readonly type: 'bad';
-        readonly code: JsonlBadCode;
-        readonly path: string;
-        readonly message: string;
-      }
+    | EventItem
+    /** `path` is the JSON path of the problem. */
+    | (InvalidItem<JsonlInvalidCode> & { readonly path: string })
     /**
      * The first line of an unsupported version. Later ones are only counted. `version` is
      * untrusted, and is truncated to 64 characters.

@@ -146,7 +146,7 @@ export class JsonlReader {
       const { code, path, message } = error;
       const version = unsupportedVersionOf(text, code);
       return version === undefined
-        ? { type: 'bad', code, path, message, ...range }
+        ? { type: 'invalid', code, path, detail: message, ...range }
         : { type: 'skipped-version', version, ...range };
     }
   }
@@ -154,10 +154,10 @@ export class JsonlReader {
   #undecodableLine(size: number, range: JsonlLineRange): CompleteLine {
     const isTooLong = size > this.#maxLineBytes;
     const code = isTooLong ? 'line-too-long' : 'invalid-utf8';
-    const message = isTooLong
+    const detail = isTooLong
       ? `$: the line is larger than ${this.#maxLineBytes} bytes`
       : '$: the bytes are not UTF-8 (AEP-0001 §5)';
-    return { type: 'bad', code, path: '$', message, ...range };
+    return { type: 'invalid', code, path: '$', detail, ...range };
   }
 }
 

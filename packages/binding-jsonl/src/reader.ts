@@ -2,6 +2,6 @@
 export { JsonlReader } from './jsonl-reader.js';
 export { readJsonl } from './read-jsonl.js';
 
-export type { JsonlBadCode, JsonlItem, JsonlLineRange } from './items.js';
+export type { JsonlInvalidCode, JsonlItem, JsonlLineRange } from './items.js';
 export type { JsonlReaderOptions } from './jsonl-reader.js';
 export type { ByteSource } from './read-jsonl.js';

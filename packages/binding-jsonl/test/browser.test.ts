@@ -41,8 +41,8 @@ describe('the reader entry', () => {
     // This context has only the language and the globals named above.
     runInNewContext(result.outputFiles[0]!.text, page);
     expect(JSON.parse(JSON.stringify(await page.done))).toEqual({
-      pushed: ['event', 'bad'],
-      read: ['event', 'bad', 'tail'],
+      pushed: ['event', 'invalid'],
+      read: ['event', 'invalid', 'tail'],
     });
   });
 });

@@ -92,8 +92,8 @@ describe('followJsonl', () => {
       appendFileSync(path, `${events[2]!.json.slice(30)}\n${lines(3, 5)}{}\n`);
       await poll();
       await expectEvents(follower, 5);
-      await follower.seen('bad');
-      expect(others(follower.items)).toEqual(['opened', 'bad']);
+      await follower.seen('invalid');
+      expect(others(follower.items)).toEqual(['opened', 'invalid']);
     });
   });
 
@@ -600,7 +600,7 @@ describe('position of a follower', () => {
           return { items, positions };
         };
         const isLine = ({ type }: FollowItem): boolean =>
-          type === 'event' || type === 'bad' || type === 'blank';
+          type === 'event' || type === 'invalid' || type === 'blank';
         const { items, positions } = await read(undefined);
         expect(ids(items)).toEqual(names.slice(0, 4));
         for (const [index, position] of positions.slice(0, -1).entries()) {

@@ -25,7 +25,7 @@ describe('a line without end', () => {
     expect(reader.tail()).toEqual({ type: 'tail', line: 1, start: 0, end: size });
     const items = reader.push(bytes(`\n${buildWire().json}\n`));
     expect(items).toMatchObject([
-      { type: 'bad', code: 'line-too-long', line: 1, start: 0, end: size + 1 },
+      { type: 'invalid', code: 'line-too-long', line: 1, start: 0, end: size + 1 },
       { type: 'event', line: 2 },
     ]);
   });
@@ -55,7 +55,7 @@ describe('hostile lines', () => {
     ['a prototype', '{"__proto__":{"aep":"0.1"},"constructor":1}', 'missing-attribute'],
   ])('reader reports and skips a line with %s', (_name, line, code) => {
     const items = new JsonlReader().push(bytes(`${line}\n${buildWire().json}\n`));
-    expect(items).toMatchObject([{ type: 'bad', code }, { type: 'event' }]);
+    expect(items).toMatchObject([{ type: 'invalid', code }, { type: 'event' }]);
   });
 
   it('reader stores only counts for many versions, blank lines and line ends', () => {
@@ -103,7 +103,7 @@ describe('hostile files', () => {
     writeFileSync(path, `${'x'.repeat(3_000_000)}\n\0\0\n${event!.json}\n${'y'.repeat(500_000)}`);
     await using follower = probe(path, { watch: false, maxLineBytes: 100_000, pollMs: 10 });
     expect(await follower.events(1)).toEqual([event!.event.id]);
-    expect(others(follower.items)).toEqual(['opened', 'bad', 'bad']);
+    expect(others(follower.items)).toEqual(['opened', 'invalid', 'invalid']);
     expect(follower.follower.position()).toMatchObject({
       line: 4,
       offset: 3_000_004 + Buffer.byteLength(event!.json) + 1,
@@ -121,6 +121,6 @@ describe('hostile files', () => {
     await writer.close();
     await using follower = probe(path, { watch: false });
     await follower.events(2);
-    expect(others(follower.items)).toEqual(['opened', 'bad']);
+    expect(others(follower.items)).toEqual(['opened', 'invalid']);
   });
 });

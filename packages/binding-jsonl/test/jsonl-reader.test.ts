@@ -82,43 +82,43 @@ const CASES: [
   [
     'a byte-order mark on a later line',
     `${E1}\n\ufeff${E2}\n`,
-    [`event one 1:0-${n1 + 1}`, `bad byte-order-mark 2:${n1 + 1}-${n1 + n2 + 5}`],
+    [`event one 1:0-${n1 + 1}`, `invalid byte-order-mark 2:${n1 + 1}-${n1 + n2 + 5}`],
   ],
   [
     'two byte-order marks',
     `\ufeff\ufeff${E1}\n`,
-    [`note byte-order-mark 1:0-${n1 + 7}`, `bad byte-order-mark 1:0-${n1 + 7}`],
+    [`note byte-order-mark 1:0-${n1 + 7}`, `invalid byte-order-mark 1:0-${n1 + 7}`],
   ],
   ['only a byte-order mark', '\ufeff\n', ['note byte-order-mark 1:0-4', 'blank 1:0-4']],
-  ['invalid JSON', `{"aep"\n${E1}\n`, ['bad invalid-json 1:0-7', `event one 2:7-${n1 + 8}`]],
+  ['invalid JSON', `{"aep"\n${E1}\n`, ['invalid invalid-json 1:0-7', `event one 2:7-${n1 + 8}`]],
   [
     'JSON that is not an Event',
     `[]\n{}\n7\n${E1}\n`,
     [
-      'bad not-an-object 1:0-3',
-      'bad missing-attribute 2:3-6',
-      'bad not-an-object 3:6-8',
+      'invalid not-an-object 1:0-3',
+      'invalid missing-attribute 2:3-6',
+      'invalid not-an-object 3:6-8',
       `event one 4:8-${n1 + 9}`,
     ],
   ],
-  ['two Events on one line', `${E1}${E1}\n`, [`bad invalid-json 1:0-${2 * n1 + 1}`]],
-  ['a single CR', `${E1}\r${E1}\n`, [`bad invalid-json 1:0-${2 * n1 + 2}`]],
+  ['two Events on one line', `${E1}${E1}\n`, [`invalid invalid-json 1:0-${2 * n1 + 1}`]],
+  ['a single CR', `${E1}\r${E1}\n`, [`invalid invalid-json 1:0-${2 * n1 + 2}`]],
   [
     'invalid UTF-8',
     Buffer.concat([bytes(`${E1}\n{"a":"`), Uint8Array.of(0xff), bytes(`"}\n${E2}\n`)]),
     [
       `event one 1:0-${n1 + 1}`,
-      `bad invalid-utf8 2:${n1 + 1}-${n1 + 11}`,
+      `invalid invalid-utf8 2:${n1 + 1}-${n1 + 11}`,
       `event two 3:${n1 + 11}-${n1 + 12 + n2}`,
     ],
   ],
   [
     'zero bytes',
     Buffer.concat([Buffer.alloc(4), bytes(`\n${E1}\n`)]),
-    ['bad invalid-json 1:0-5', `event one 2:5-${n1 + 6}`],
+    ['invalid invalid-json 1:0-5', `event one 2:5-${n1 + 6}`],
   ],
-  ['a duplicate member', `{"aep":"0.1","aep":"9.0"}\n`, ['bad duplicate-member 1:0-26']],
-  ['a frame of another binding', `{"frame":"ping"}\n`, ['bad missing-attribute 1:0-17']],
+  ['a duplicate member', `{"aep":"0.1","aep":"9.0"}\n`, ['invalid duplicate-member 1:0-26']],
+  ['a frame of another binding', `{"frame":"ping"}\n`, ['invalid missing-attribute 1:0-17']],
   [
     'other versions, each reported once',
     `{"aep":"9.0"}\n{"aep":"0.2"}\n{"aep":"9.0","a":1}\n${E1}\n`,
@@ -127,14 +127,14 @@ const CASES: [
   [
     'an invalid version',
     `{"aep":"later"}\n{"aep":1}\n`,
-    ['skipped-version later 1:0-16', 'bad invalid-attribute 2:16-26'],
+    ['skipped-version later 1:0-16', 'invalid invalid-attribute 2:16-26'],
   ],
   [
     'a line above the limit',
     `${E1}\n${'x'.repeat(n1 + n2 + 1)}\n${E2}\n`,
     [
       `event one 1:0-${n1 + 1}`,
-      `bad line-too-long 2:${n1 + 1}-${2 * n1 + n2 + 3}`,
+      `invalid line-too-long 2:${n1 + 1}-${2 * n1 + n2 + 3}`,
       `event two 3:${2 * n1 + n2 + 3}-${2 * n1 + 2 * n2 + 4}`,
     ],
     { maxLineBytes: n1 + n2 },
@@ -148,7 +148,7 @@ const CASES: [
   [
     'another start offset',
     `\ufeff\n${E1}\n`,
-    ['bad byte-order-mark 7:100-104', `event one 8:104-${n1 + 105}`],
+    ['invalid byte-order-mark 7:100-104', `event one 8:104-${n1 + 105}`],
     { offset: 100, line: 7 },
   ],
 ];
@@ -209,7 +209,7 @@ describe('JsonlReader', () => {
       'event',
     ]);
     expect(read(bytes(`${deep.replace('2.0', '0.1')}\n`))).toMatchObject([
-      { type: 'bad', code: 'too-deep' },
+      { type: 'invalid', code: 'too-deep' },
     ]);
   });
 
@@ -228,7 +228,7 @@ describe('JsonlReader', () => {
       const line = json({ id: 'w', data: { text: wide } });
       const size = bytes(line).length;
       for (const [limit, type] of [
-        [size - 1, 'bad'],
+        [size - 1, 'invalid'],
         [size, 'event'],
         [size + 1, 'event'],
         [Infinity, 'event'],

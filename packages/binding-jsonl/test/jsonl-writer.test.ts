@@ -147,7 +147,7 @@ describe('writer and incomplete lines', () => {
           cut,
           [a!, ...(whole ? [b!] : []), c!].map(({ event }) => event.id),
         ]);
-        expect([cut, others(items(path))]).toEqual([cut, cut === 0 || whole ? [] : ['bad']]);
+        expect([cut, others(items(path))]).toEqual([cut, cut === 0 || whole ? [] : ['invalid']]);
       }
     });
   });
@@ -162,7 +162,7 @@ describe('writer and incomplete lines', () => {
       await writer.append(c!);
       expect(items(path).map(({ type }) => type)).toEqual([
         'event',
-        'bad',
+        'invalid',
         'event',
         'event',
         'event',
@@ -184,7 +184,7 @@ describe('writer and a full disk', () => {
       await writer.append(d!);
       expect(faults.log.at(-1)).toBe(`\n${d!.json}\n`);
       expect(ids(items(path))).toEqual([a!.event.id, d!.event.id]);
-      expect(others(items(path))).toEqual(['bad']);
+      expect(others(items(path))).toEqual(['invalid']);
     });
   });
 
@@ -194,7 +194,7 @@ describe('writer and a full disk', () => {
       await writer.append([a!, b!, c!]);
       expect(faults.log[1]).toBe(`\n${b!.json}\n${c!.json}\n`);
       expect(ids(items(path))).toEqual([a, b, c].map((event) => event!.event.id));
-      expect(others(items(path))).toEqual(['bad']);
+      expect(others(items(path))).toEqual(['invalid']);
     });
   });
 

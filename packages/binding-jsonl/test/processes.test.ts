@@ -83,7 +83,7 @@ describe('several processes on one file', () => {
         expect(Array.from(stdout.matchAll(/^\d+ (.*)$/gm), ([, id]) => id).toSorted()).toEqual(
           expected,
         );
-        expect(stdout).not.toMatch(/^! (?:bad|lost|tail|truncated)$/m);
+        expect(stdout).not.toMatch(/^! (?:invalid|lost|tail|truncated)$/m);
       }
     },
   );
@@ -112,7 +112,7 @@ describe('several processes on one file', () => {
       expect(total.filter((id) => !seen.has(id))).toEqual([]);
       expect(ids(found)).toHaveLength(seen.size);
       expect(ids(found).at(-1)).toBe('last');
-      expect(others(found).filter((type) => type === 'bad').length).toBeLessThanOrEqual(3);
+      expect(others(found).filter((type) => type === 'invalid').length).toBeLessThanOrEqual(3);
       expect(others(found)).not.toContain('tail');
     },
   );
@@ -172,7 +172,7 @@ describe('a file system that is full', () => {
       expect(ids(found)).toEqual([...kept, 'next']);
       expect(
         found.filter((item) => item.type !== 'event').map(({ type, line }) => [type, line]),
-      ).toEqual([['bad', kept.length + 1]]);
+      ).toEqual([['invalid', kept.length + 1]]);
     });
   });
 
@@ -201,7 +201,7 @@ describe('a file system that is full', () => {
       expect(statSync(path).size).toBeGreaterThan(64 * 1024);
       expect(ids(items(path))).toEqual(kept);
       const found = others(items(path));
-      expect(found.filter((type) => type === 'bad').length).toBeGreaterThanOrEqual(1);
+      expect(found.filter((type) => type === 'invalid').length).toBeGreaterThanOrEqual(1);
       truncateSync(path, statSync(path).size - 20);
       await writer.append(buildWire({ id: 'end' }));
       expect(ids(items(path)).at(-1)).toBe('end');

@@ -19,17 +19,17 @@ describe('reader', () => {
     ],
     [
       `${'['.repeat(70)}${']'.repeat(70)}`,
-      { type: 'bad', code: 'too-deep', path: '$' + '[0]'.repeat(10) },
+      { type: 'invalid', code: 'too-deep', path: '$' + '[0]'.repeat(10) },
     ],
-    [String.raw`{"aep":"0.1","x":"\udc00"}`, { type: 'bad', code: 'lone-surrogate' }],
-    ['{"aep":"1.0","aep":"1.0"}', { type: 'bad', code: 'duplicate-member' }],
-    ['{"__proto__":{"aep":"1.0"}}', { type: 'bad', code: 'missing-attribute', path: '$.aep' }],
-    ['["1.0"]', { type: 'bad', code: 'not-an-object', path: '$' }],
+    [String.raw`{"aep":"0.1","x":"\udc00"}`, { type: 'invalid', code: 'lone-surrogate' }],
+    ['{"aep":"1.0","aep":"1.0"}', { type: 'invalid', code: 'duplicate-member' }],
+    ['{"__proto__":{"aep":"1.0"}}', { type: 'invalid', code: 'missing-attribute', path: '$.aep' }],
+    ['["1.0"]', { type: 'invalid', code: 'not-an-object', path: '$' }],
   ])('reader reads %s', (text, expected) => {
     const verdict = readLine(text);
     expect(verdict).toMatchObject(
       'path' in expected && expected.code === 'too-deep'
-        ? { type: 'bad', code: 'too-deep' }
+        ? { type: 'invalid', code: 'too-deep' }
         : expected,
     );
   });

@@ -145,5 +145,5 @@ function readComment(text: string): StreamMessage | undefined {
   const cursor = parseCursor(text);
   if (cursor !== undefined) return { type: 'cursor', cursor };
   const earliest = parseExhausted(text);
-  return earliest === undefined ? undefined : { type: 'exhausted', earliest };
+  return earliest === undefined ? undefined : { type: 'exhausted', ...earliest };
 }

@@ -1,6 +1,7 @@
-import type { StreamItem, StreamMessage, StreamRequest, SubscribeRequest } from '@aepkit/binding';
+import type { StreamMessage, StreamRequest, SubscribeRequest } from '@aepkit/binding';
 import { assertOptions, ResponseError, toStreamRequest } from '@aepkit/binding/internal';
-import { parseEvent } from '@aepkit/envelope';
+import { parseEvent, type StreamItem, type WithheldItem } from '@aepkit/envelope';
+import { toEventItem } from '@aepkit/envelope/internal';
 import { CodedError, isInstance, resolveLimits, systemTimers, within } from '@aepkit/utils';
 import { requestUrl } from '@aepkit/utils/http';
 
@@ -19,7 +20,7 @@ export interface ReadStreamOptions
   readonly idleTimeoutMs?: number | undefined;
 }
 
-type ReadItem = StreamItem | { readonly type: 'withheld' };
+type ReadItem = StreamItem | WithheldItem;
 
 /**
  * Thrown by {@link readStream} if a stream breaks off. Resume from the last position that you got.
@@ -47,7 +48,7 @@ export class StreamError extends CodedError<string> {
  * @example
  * ```ts
  * for await (const item of readStream('http://127.0.0.1:8787/stream', { from: 'all' })) {
- *   if (item.type === 'event') console.log(item.wire.event.type);
+ *   if (item.type === 'event') console.log(item.event.type);
  * }
  * ```
  */
@@ -99,7 +100,7 @@ function toItem(message: StreamMessage): ReadItem | undefined {
   switch (message.type) {
     case 'event':
       // The reader has already limited the size.
-      return { type: 'event', wire: parseEvent(message.json, { maxBytes: Infinity }) };
+      return toEventItem(parseEvent(message.json, { maxBytes: Infinity }));
     case 'exhausted':
     case 'withheld':
       return message;

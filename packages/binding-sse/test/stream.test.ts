@@ -38,11 +38,11 @@ describe('streamEvents', () => {
     const [a, b, c, d] = buildSession(4, { first: 5 });
     const earliest = { session: 's1', epoch: 0, seq: 5 };
     const response = await get(() => [
-      { type: 'exhausted', earliest },
+      { type: 'exhausted', ...earliest },
       a!.json,
       b!.event,
       c!,
-      { type: 'event', wire: d! },
+      { type: 'event', ...d! },
     ]);
     const text = await response.text();
     expect(response.headers.get('content-type')).toBe('text/event-stream');
@@ -53,6 +53,16 @@ describe('streamEvents', () => {
       ...[5, 6, 7, 8].map((seq) => `id: s1:0:${seq}`),
       ': replay-complete',
     ]);
+  });
+
+  it("streamEvents doesn't parse a replay buffer's Events", async () => {
+    const buffer = new ReplayBuffer();
+    const [wire] = buildSession(1);
+    buffer.admit(wire!);
+    using parse = vi.spyOn(JSON, 'parse');
+    const response = await get(() => buffer.follow('all', { live: false }));
+    expect(await response.text()).toContain(wire!.json);
+    expect(parse).not.toHaveBeenCalledWith(wire!.json);
   });
 
   const position = { session: 'a:b', epoch: 1, seq: 7 };
@@ -181,7 +191,7 @@ describe('streamEvents', () => {
     let pulled = 0;
     const earliest = { session: 'x'.repeat(4000), epoch: 0, seq: 1 };
     const response = await get(function* () {
-      for (; ; pulled += 1) yield { type: 'exhausted', earliest };
+      for (; ; pulled += 1) yield { type: 'exhausted', ...earliest };
     });
     await tick();
     expect(pulled).toBeLessThan(30);
@@ -221,12 +231,12 @@ describe('readStream', () => {
     const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
     const seen: unknown[] = [];
     for await (const item of readStream(url, { from: [{ session: 's1', epoch: 0, seq: 0 }] })) {
-      seen.push(item.type === 'event' ? item.wire.event.seq : item);
+      seen.push(item.type === 'event' ? item.event.seq : item);
       if (seen.length === 3) buffer.admit(events[4]!);
       if (seen.length === 4) break;
     }
     const earliest = { session: 's1', epoch: 0, seq: 2 };
-    expect(seen).toEqual([{ type: 'exhausted', earliest }, 2, 3, 4]);
+    expect(seen).toEqual([{ type: 'exhausted', ...earliest }, 2, 3, 4]);
     await expect.poll(() => sourceSignal?.aborted).toBe(true);
   });
 

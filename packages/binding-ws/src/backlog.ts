@@ -31,7 +31,7 @@ export class Backlog {
   }
 
   get decodedEvents(): WireEvent[] {
-    return this.#decoded.flatMap((message) => (message.type === 'event' ? message.wire : []));
+    return this.#decoded.flatMap((message) => (message.type === 'event' ? message : []));
   }
 
   push(message: Message): void {

@@ -1,22 +1,17 @@
-import { EnvelopeError, parseEvent, type WireEvent } from '@aepkit/envelope';
-import { decodeUtf8, DEFAULT_MAX_BYTES, parseJson } from '@aepkit/envelope/internal';
+import { EnvelopeError, type EventItem, parseEvent } from '@aepkit/envelope';
+import { decodeUtf8, DEFAULT_MAX_BYTES, parseJson, toEventItem } from '@aepkit/envelope/internal';
 import { defined, isNonEmptyString, isObject, tryParseJson } from '@aepkit/utils';
 
 import type { Frame } from './frame.js';
 import { invalid, type InvalidMessage, type InvalidMessageCode } from './invalid-message.js';
 import { FRAME_READERS, isFrameType, type Members, ownMembers } from './read-frame.js';
 
-interface DecodedEvent {
-  readonly type: 'event';
-  readonly wire: WireEvent;
-}
-
 /**
  * A decoded message. `unknown` is a frame type that AEP 0.1 does not define; ignore it (AEP-0003
  * §2).
  */
 export type DecodedMessage =
-  | DecodedEvent
+  | EventItem
   | { readonly type: 'frame'; readonly frame: Frame }
   | { readonly type: 'unknown' }
   | InvalidMessage;
@@ -101,11 +96,11 @@ function decodeText(text: string, maxEventBytes: number): DecodedMessage {
   return isFrameType(type) ? readFrame(type, members, text.length) : { type: 'unknown' };
 }
 
-function readEvent(text: string, maxBytes: number): DecodedEvent | InvalidMessage {
+function readEvent(text: string, maxBytes: number): EventItem | InvalidMessage {
   // `parseEvent` is faster without options.
   const options = maxBytes === DEFAULT_MAX_BYTES ? undefined : { maxBytes };
   try {
-    return { type: 'event', wire: parseEvent(text, options) };
+    return toEventItem(parseEvent(text, options));
   } catch (error) {
     return { type: 'invalid', code: 'invalid-event', ...toProblem(error) };
   }

@@ -1,5 +1,5 @@
 import { type Connection, RouteError } from '@aepkit/binding';
-import { isCommand, type WireEvent } from '@aepkit/envelope';
+import { type EventItem, isCommand } from '@aepkit/envelope';
 import { after, backgroundTimers, jsonWeight } from '@aepkit/utils';
 
 import { Backlog, type InboundMessage, MESSAGE_OVERHEAD_BYTES } from './backlog.js';
@@ -34,7 +34,7 @@ interface InboundHost {
 
 /** The Events for one `ingest` call, and the pongs to send once they're stored. */
 interface Batch {
-  readonly events: readonly WireEvent[];
+  readonly events: readonly EventItem[];
   readonly pongs: PingFrame[];
   readonly createdAt: number;
   /** Estimated from the length of the JSON of its Events and pongs. */
@@ -55,7 +55,7 @@ export class InboundQueue {
   readonly #host: InboundHost;
   readonly #backlog: Backlog;
   /** Events from a rejected batch, to be retried individually. */
-  readonly #isolated = new WeakSet<WireEvent>();
+  readonly #isolated = new WeakSet<EventItem>();
   /** Batches in flight, starting with the oldest uncommitted one. */
   readonly #batches: Batch[] = [];
   #uncommittedBytes = 0;
@@ -130,7 +130,7 @@ export class InboundQueue {
 
   #dispatch(message: InboundMessage): void {
     if (message.type === 'event') {
-      this.#ingest(message.wire);
+      this.#ingest(message);
     } else if (message.type === 'frame' && message.frame.type === 'ping') {
       this.#pongAfterCommit({ type: 'pong', t: message.frame.t });
     } else {
@@ -148,7 +148,7 @@ export class InboundQueue {
 
   /** Messages that need a response wait for room in the send buffer, and for earlier pongs. */
   #mustWait(next: InboundMessage): boolean {
-    const isPlainEvent = next.type === 'event' && !isCommand(next.wire.event.type);
+    const isPlainEvent = next.type === 'event' && !isCommand(next.event.type);
     if (isPlainEvent || next.type === 'leaving') return false;
     if (this.#host.wire.buffered >= this.#host.options.maxBufferedBytes) return true;
     const isPing = next.type === 'frame' && next.frame.type === 'ping';
@@ -167,17 +167,17 @@ export class InboundQueue {
     this.#uncommittedBytes += bytes;
   }
 
-  #ingest(first: WireEvent): void {
+  #ingest(first: EventItem): void {
     const events = [first];
     let bytes = first.json.length;
     const isAlone = isCommand(first.event.type) || this.#isolated.has(first);
     const maxEvents = isAlone ? 1 : MAX_BATCH_EVENTS;
     while (events.length < maxEvents && bytes < MAX_BATCH_LENGTH) {
       const next = this.#backlog.decodeFirst();
-      if (next?.type !== 'event' || isCommand(next.wire.event.type)) break;
+      if (next?.type !== 'event' || isCommand(next.event.type)) break;
       this.#backlog.removeFirst();
-      events.push(next.wire);
-      bytes += next.wire.json.length;
+      events.push(next);
+      bytes += next.json.length;
     }
     const batch = { events, pongs: [], createdAt: performance.now(), bytes, isSettled: false };
     this.#batches.push(batch);
@@ -234,7 +234,7 @@ export class InboundQueue {
    * shouldn't fail the rest. An Event can be retried on its own, unless later ones from its session
    * are already in flight.
    */
-  #retriableEvents(batch: Batch): ReadonlySet<WireEvent> {
+  #retriableEvents(batch: Batch): ReadonlySet<EventItem> {
     if (batch.events.length === 1) return new Set();
     const laterEvents = this.#batchesAfter(batch).flatMap(({ events }) => events);
     const sessionsInFlight = new Set(laterEvents.map(({ event }) => event.session));
@@ -242,11 +242,11 @@ export class InboundQueue {
   }
 
   /** Puts Events back at the front of the queue, followed by the pings that would confirm them. */
-  #requeue(batch: Batch, events: ReadonlySet<WireEvent>): void {
+  #requeue(batch: Batch, events: ReadonlySet<EventItem>): void {
     const pongs = [batch, ...this.#batchesAfter(batch)].flatMap((next) => next.pongs.splice(0));
     for (const wire of events) this.#isolated.add(wire);
     this.#backlog.prepend([
-      ...Array.from(events, (wire) => ({ type: 'event', wire }) as const),
+      ...events,
       ...pongs.map(({ t }) => ({ type: 'frame', frame: { type: 'ping', t } }) as const),
     ]);
   }

@@ -7,5 +7,5 @@ export type { AcceptedPeer, AcceptOptions } from './accept-socket.js';
 export type { WebSocketBindingOptions } from './binding-options.js';
 export type { AcceptedSocket } from './standard-wire.js';
 export type { WebSocketBinding } from './web-socket-binding.js';
-export type { Source, SourceItem, SourceQuery, StreamItem } from '@aepkit/binding';
-export type { WireEvent } from '@aepkit/envelope';
+export type { Source, SourceItem, SourceQuery } from '@aepkit/binding';
+export type { StreamItem, WireEvent } from '@aepkit/envelope';

@@ -1,3 +1,5 @@
+import type { InvalidItem } from '@aepkit/envelope';
+
 import type { Frame } from './frame.js';
 
 /**
@@ -22,11 +24,7 @@ export type InvalidMessageCode =
   | 'limit-exceeded'
   | 'invalid-request';
 
-export interface InvalidMessage {
-  readonly type: 'invalid';
-  readonly code: InvalidMessageCode;
-  /** Says where the problem is, without quoting any values from the message. */
-  readonly detail: string;
+export interface InvalidMessage extends InvalidItem<InvalidMessageCode> {
   /** The message's `type`, if it's a known frame type. */
   readonly frame?: Frame['type'];
   /** The frame's `id`, if it's valid. */

@@ -75,13 +75,14 @@ describe('decodeMessage', () => {
 
   it('decodeMessage returns an Event with its original text, whatever the order of its members [B-004, B-006]', () => {
     const big = EVENT.replace('"data":{', '"data":{"n":1e400,"m":12345678901234567890,');
-    expect(decodeMessage(big)).toMatchObject({ type: 'event', wire: { json: big } });
+    expect(decodeMessage(big)).toMatchObject({ type: 'event', json: big });
     const escaped = EVENT.replace('"aep"', '"\\u0061ep"');
     expect(decodeMessage(escaped)).toMatchObject({
       type: 'event',
-      wire: { json: escaped, event: { aep: '0.1' } },
+      json: escaped,
+      event: { aep: '0.1' },
     });
-    expect(decodeMessage(`\n ${EVENT}\t`)).toMatchObject({ type: 'event', wire: { json: EVENT } });
+    expect(decodeMessage(`\n ${EVENT}\t`)).toMatchObject({ type: 'event', json: EVENT });
   });
 
   it('decodeMessage treats a frame that contains an Event as a frame [B-006]', () => {

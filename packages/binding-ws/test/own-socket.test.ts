@@ -291,7 +291,7 @@ describe('Events from the peer', () => {
 
 describe('Events to the peer', () => {
   const toSeq = (message: SocketMessage) =>
-    message.type === 'event' ? message.wire.event.seq : message.type;
+    message.type === 'event' ? message.event.seq : message.type;
 
   it('a consumer gets the gap, the replay and live Events, and leaving ends the source', async () => {
     const buffer = new ReplayBuffer({ perSession: 1 });
@@ -417,7 +417,7 @@ describe('Events to the peer', () => {
     expect(peer.send(command)).toBe(false);
 
     const messages = client[Symbol.asyncIterator]();
-    expect((await messages.next()).value).toMatchObject({ wire: { json: command.json } });
+    expect((await messages.next()).value).toMatchObject({ json: command.json });
     await expect(messages.next()).rejects.toMatchObject({ code: 'ended' });
   });
 });

@@ -5,9 +5,11 @@ import type {
   EventFilter,
   EventInput,
   Position,
+  StreamItem,
   WireEvent,
+  WithheldItem,
 } from '@aepkit/envelope';
-import { parseJson, toWireEvent } from '@aepkit/envelope/internal';
+import { parseJson, toEventItem, toWireEvent } from '@aepkit/envelope/internal';
 import {
   abortable,
   backgroundTimers,
@@ -51,16 +53,11 @@ export interface SourceQuery {
   readonly signal: AbortSignal;
 }
 
-/** An Event, or a gap marker: the session's Events before `earliest` are gone (AEP-0003 §5). */
-export type StreamItem =
-  | { readonly type: 'event'; readonly wire: WireEvent }
-  | { readonly type: 'exhausted'; readonly earliest: Position };
-
 /**
  * A string is an Event's JSON. Strings and plain Events are validated before they're sent.
- * `withheld`, which `readStream` may yield, is about your own token, and isn't passed on.
+ * `withheld`, which a reader may yield, is about your own token, and isn't passed on.
  */
-export type SourceItem = string | AepEvent | WireEvent | StreamItem | { readonly type: 'withheld' };
+export type SourceItem = string | AepEvent | WireEvent | StreamItem | WithheldItem;
 
 type Items<T> = AsyncIterable<T> | Iterable<T>;
 type Checked<T> = T extends SourceItem ? T : EventInput<T>;
@@ -174,11 +171,11 @@ async function deliver(
       const next = await abortable(Promise.resolve(iterator.next()), signal);
       if (next === undefined || signal.aborted) return undefined;
       if (next.done === true) return 'replay-complete';
-      if (own(next.value, 'type') === 'withheld') continue;
-      const item = toStreamItem(next.value);
-      if (item.type === 'exhausted') sink.exhausted(item.earliest, id);
+      const item = toItem(next.value);
+      if (item.type === 'withheld') continue;
+      if (item.type === 'exhausted') sink.exhausted(item, id);
       // Only `write` says whether the sink is full, so assume that it is after a gap marker.
-      const hasRoom = item.type === 'event' && sink.write(batchOf(item.wire));
+      const hasRoom = item.type === 'event' && sink.write(batchOf(item));
       if (!hasRoom && !(await drainsInTime(sink, signal))) return 'slow-consumer';
       if (count % ITEMS_PER_TURN === 0) await delay(systemTimers, 0, signal);
     }
@@ -192,14 +189,15 @@ async function drainsInTime(sink: Sink, signal: AbortSignal): Promise<boolean> {
   return (await within(backgroundTimers, STALL_MS, drained, signal)) ?? false;
 }
 
-function toStreamItem(item: SourceItem): StreamItem {
-  if (isStreamItem(item)) return item;
+function toItem(item: SourceItem): StreamItem | WithheldItem {
+  // This goes by `type` alone, because reading `event` would parse a replayed Event.
+  if (isItem(item)) return item;
   // The size was limited when the Event was accepted.
-  return { type: 'event', wire: toWireEvent(item as AepEvent, { maxBytes: Infinity }) };
+  return toEventItem(toWireEvent(item, { maxBytes: Infinity }));
 }
 
 /** An Event can't be mistaken for one, because its `type` always has a dot. */
-function isStreamItem(item: SourceItem): item is StreamItem {
+function isItem(item: SourceItem): item is StreamItem | WithheldItem {
   const type = own(item, 'type');
-  return type === 'event' || type === 'exhausted';
+  return type === 'event' || type === 'exhausted' || type === 'withheld';
 }

@@ -22,4 +22,5 @@ export type { Capture, Severity } from './levels.js';
 export type { ParseOptions } from './parse-json.js';
 export type { EventFilter } from './event-filter.js';
 export type { EventInput, Sendable } from './event-input.js';
+export type { EventItem, ExhaustedItem, InvalidItem, StreamItem, WithheldItem } from './items.js';
 export type { Position, PositionInput, SeqPosition } from './position.js';

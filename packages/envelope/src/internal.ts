@@ -13,6 +13,7 @@ export {
 export { checkExtensions, CORE_ATTRIBUTES, isExtensionName } from './extensions.js';
 export { createIdFactory } from './id.js';
 export { decodeUtf8, isLargerThan } from './input.js';
+export { toEventItem } from './items.js';
 export {
   captureRank,
   DEFAULT_CAPTURE,

@@ -1,4 +1,4 @@
-import type { Position, SeqPosition, Severity, WireEvent } from '@aepkit/envelope';
+import type { ExhaustedItem, Position, SeqPosition, Severity, WireEvent } from '@aepkit/envelope';
 
 /**
  * The outcome of storing an Event. Live consumers receive the Event regardless (AEP-0003 §5).
@@ -62,12 +62,7 @@ export interface ReplayHint {
  */
 export type Replayed =
   | { readonly type: 'event'; readonly wire: WireEvent; readonly offset?: number }
-  | {
-      readonly type: 'exhausted';
-      readonly session: string;
-      readonly epoch: number;
-      readonly seq: number;
-    }
+  | ExhaustedItem
   | {
       readonly type: 'session-end';
       readonly session: string;

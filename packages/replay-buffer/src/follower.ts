@@ -1,10 +1,15 @@
 import {
+  type AepEvent,
   comparePositions,
+  type EventHead,
+  type EventItem,
   type Position,
   positionOf,
   type SeqPosition,
+  type StreamItem,
   type WireEvent,
 } from '@aepkit/envelope';
+import { headOf } from '@aepkit/envelope/internal';
 import { defined, Fifo, resolveLimits, Wakeup } from '@aepkit/utils';
 
 import type { Replayed, ReplayHint } from './contracts.js';
@@ -47,18 +52,8 @@ export interface FollowOptions {
   readonly maxQueuedBytes?: number | undefined;
 }
 
-/**
- * What `ReplayBuffer.follow` yields: an Event, or a gap marker. A marker means that some of a
- * session's Events are missing, and that delivery continues at `earliest` (AEP-0003 §5).
- */
-export type FollowItem =
-  | { readonly type: 'event'; readonly wire: WireEvent }
-  | { readonly type: 'exhausted'; readonly earliest: Position };
-
 /** Losses are queued along with the Events, so that a marker never overtakes an earlier Event. */
-type LiveEntry =
-  | { readonly type: 'event'; readonly wire: WireEvent }
-  | { readonly type: 'missed'; readonly from: Position };
+type LiveEntry = EventItem | { readonly type: 'missed'; readonly from: Position };
 
 /** A gap marker that is waiting for its session's next live Event. */
 interface PendingGap {
@@ -72,18 +67,46 @@ interface PendingGap {
 
 type Chunks = Iterator<readonly Replayed[], void>;
 
+/** A stored Event that stays unparsed until someone reads `event`. */
+class ReplayedItem implements EventItem {
+  /** An own property, because `{ ...item }` would lose a getter of the class. */
+  static readonly #eventProperty = {
+    enumerable: true,
+    get(this: ReplayedItem): AepEvent {
+      return this.#wire.event;
+    },
+  };
+
+  readonly type = 'event';
+  declare readonly event: AepEvent;
+  readonly json: string;
+  readonly #wire: WireEvent;
+
+  constructor(wire: WireEvent) {
+    this.json = wire.json;
+    this.#wire = wire;
+    Object.defineProperty(this, 'event', ReplayedItem.#eventProperty);
+  }
+
+  /** Not an own property, because a copy may be given another Event. */
+  get head(): EventHead {
+    return headOf(this.#wire);
+  }
+}
+
 /**
  * Reads a replay, and then the live Events that were queued in the meantime. This wraps a generator
  * instead of being one, because a generator's `return` can't clean up before the first `next` or
  * during a wait.
  */
-export class Follower implements AsyncIterableIterator<FollowItem> {
+export class Follower implements AsyncIterableIterator<StreamItem> {
   readonly #followers: Set<Follower>;
   readonly #sessions: ReadonlySet<string> | undefined;
   readonly #signal: AbortSignal | undefined;
   readonly #isLive: boolean;
   readonly #maxQueuedBytes: number;
-  readonly #output: AsyncGenerator<FollowItem, void, void>;
+  readonly #replay: Iterator<StreamItem, void>;
+  readonly #output: AsyncGenerator<StreamItem, void, void>;
   readonly #wakeup = new Wakeup();
   readonly #gaps = new Map<string, PendingGap[]>();
   #queue = new Fifo<LiveEntry>();
@@ -105,7 +128,8 @@ export class Follower implements AsyncIterableIterator<FollowItem> {
     this.#isLive = options.live ?? true;
     const replay = startReplay(defined({ sessions: this.#sessions }));
     // Take the first chunk now, so that evictions before the first read don't move the start.
-    this.#output = this.#read(this.#items(replay.next(), replay));
+    this.#replay = this.#replayItems(replay.next(), replay);
+    this.#output = this.#read(this.#queuedItems());
     if (!this.#isLive || this.#isAborted()) return;
     followers.add(this);
     this.#signal?.addEventListener('abort', this.#close);
@@ -115,11 +139,18 @@ export class Follower implements AsyncIterableIterator<FollowItem> {
     return this;
   }
 
-  next(): Promise<IteratorResult<FollowItem, void>> {
-    return this.#output.next();
+  next(): Promise<IteratorResult<StreamItem, void>> {
+    try {
+      // The replay never waits, so it's spared the cost of the async generator.
+      const replayed = this.#isOpen() ? this.#replay.next() : undefined;
+      return replayed?.done === false ? Promise.resolve(replayed) : this.#output.next();
+    } catch (error) {
+      this.#close();
+      return this.#output.throw(error);
+    }
   }
 
-  return(): Promise<IteratorResult<FollowItem, void>> {
+  return(): Promise<IteratorResult<StreamItem, void>> {
     this.#close();
     return this.#output.return();
   }
@@ -136,9 +167,9 @@ export class Follower implements AsyncIterableIterator<FollowItem> {
     this.#wakeup.wake();
   }
 
-  async *#read(items: Iterator<FollowItem | 'idle', void>): AsyncGenerator<FollowItem, void, void> {
+  async *#read(items: Iterator<StreamItem | 'idle', void>): AsyncGenerator<StreamItem, void, void> {
     try {
-      while (this.#state === 'open' && !this.#isAborted()) {
+      while (this.#isOpen()) {
         const { done, value } = items.next();
         if (done === true) break;
         if (value === 'idle') await this.#wakeup.wait();
@@ -154,11 +185,17 @@ export class Follower implements AsyncIterableIterator<FollowItem> {
     }
   }
 
-  /** Yields the replay and then the queue, with `'idle'` whenever the queue is empty. */
-  *#items(first: ReturnType<Chunks['next']>, rest: Chunks): Generator<FollowItem | 'idle', void> {
+  *#replayItems(first: ReturnType<Chunks['next']>, rest: Chunks): Generator<StreamItem, void> {
     for (let chunk = first; chunk.done !== true; chunk = rest.next()) {
-      for (const step of chunk.value) yield* this.#replayItems(step);
+      for (const step of chunk.value) {
+        const item = this.#replayItem(step);
+        if (item !== undefined) yield item;
+      }
     }
+  }
+
+  /** Yields `'idle'` whenever the queue is empty. */
+  *#queuedItems(): Generator<StreamItem | 'idle', void> {
     while (this.#isLive && this.#state === 'open') {
       // The credit shrinks with the backlog, so a follower that has caught up has none left.
       this.#creditBytes = Math.min(this.#creditBytes, this.#queuedBytes);
@@ -168,31 +205,28 @@ export class Follower implements AsyncIterableIterator<FollowItem> {
     }
   }
 
-  #replayItems(step: Replayed): FollowItem[] {
+  #replayItem(step: Replayed): StreamItem | undefined {
     if (step.type === 'event') {
       this.#creditBytes += step.wire.json.length;
-      return [{ type: 'event', wire: step.wire }];
+      return new ReplayedItem(step.wire);
     }
-    if (step.type === 'exhausted') {
-      const { type, ...earliest } = step;
-      return [{ type, earliest }];
-    }
+    if (step.type === 'exhausted') return step;
     if (step.gap === true) this.#addGap(step.session, { after: step.after, bytes: 0 });
-    return [];
+    return undefined;
   }
 
-  #liveItems(entry: LiveEntry): FollowItem[] {
+  #liveItems(entry: LiveEntry): StreamItem[] {
     if (entry.type === 'missed') {
       this.#addGap(entry.from.session, { from: entry.from, bytes: entryBytes(entry) });
       return [];
     }
     this.#queuedBytes -= entryBytes(entry);
-    const { event } = entry.wire;
+    const { event } = entry;
     const earliest = positionOf(event);
     if (earliest === undefined) return [entry];
     const due = this.#takeDueGaps(earliest);
     const hasGap = due.some(({ after }) => after === undefined || hasGapBefore(event, after));
-    return hasGap ? [{ type: 'exhausted', earliest }, entry] : [entry];
+    return hasGap ? [{ type: 'exhausted', ...earliest }, entry] : [entry];
   }
 
   #addGap(session: string, gap: PendingGap): void {
@@ -216,8 +250,12 @@ export class Follower implements AsyncIterableIterator<FollowItem> {
 
   #follows(entry: LiveEntry): boolean {
     if (this.#sessions === undefined) return true;
-    const { session } = entry.type === 'event' ? entry.wire.event : entry.from;
+    const { session } = entry.type === 'event' ? entry.event : entry.from;
     return session !== undefined && this.#sessions.has(session);
+  }
+
+  #isOpen(): boolean {
+    return this.#state === 'open' && !this.#isAborted();
   }
 
   #isAborted(): boolean {
@@ -249,6 +287,6 @@ function readSessions(options: FollowOptions): ReadonlySet<string> | undefined {
 }
 
 function entryBytes(entry: LiveEntry): number {
-  if (entry.type === 'event') return entry.wire.json.length;
+  if (entry.type === 'event') return entry.json.length;
   return GAP_OVERHEAD_BYTES + entry.from.session.length;
 }

@@ -4,10 +4,10 @@ import { setImmediate } from 'node:timers/promises';
 import type { Position } from '@aepkit/envelope';
 import { expect, it, vi } from 'vitest';
 
-import { type FollowItem, ReplayBuffer, ReplayEvictedError } from '../src/index.js';
+import { ReplayBuffer, ReplayEvictedError, type StreamItem } from '../src/index.js';
 import { command, fill, range, wire, word } from './events.js';
 
-type Items = AsyncIterableIterator<FollowItem>;
+type Items = AsyncIterableIterator<StreamItem>;
 
 const DONE = { done: true, value: undefined };
 /** Fits about ten Events. */
@@ -26,7 +26,7 @@ async function read(items: Items, count = Infinity): Promise<string> {
     const result = await items.next();
     if (result.done === true) break;
     const item = result.value;
-    words.push(word(item.type === 'event' ? item : { type: item.type, ...item.earliest }));
+    words.push(word(item.type === 'event' ? { type: 'event', wire: item } : item));
   }
   return words.join(' ');
 }
@@ -81,12 +81,20 @@ it('a follower with live: false yields the marker and the replay, and then ends'
   const items = buffer.follow([position(0)], { live: false });
   expect(isFollowed(buffer)).toBe(false);
   fill(buffer, [3]);
-  expect((await items.next()).value).toStrictEqual({ type: 'exhausted', earliest: position(2) });
-  expect((await items.next()).value).toStrictEqual({
-    type: 'event',
-    wire: expect.objectContaining({ json: last!.json }) as unknown,
-  });
+  expect((await items.next()).value).toStrictEqual({ type: 'exhausted', ...position(2) });
+  expect((await items.next()).value).toEqual({ type: 'event', ...last });
   expect(await items.next()).toEqual(DONE);
+});
+
+it('a replayed Event is only parsed on demand, and survives being copied', async () => {
+  const buffer = new ReplayBuffer();
+  const [stored] = fill(buffer, [0]);
+  using parse = vi.spyOn(JSON, 'parse');
+  const [item] = await Array.fromAsync(buffer.follow('all', { live: false }));
+  expect(item?.type === 'event' && item.head?.seq).toBe(0);
+  expect(parse).not.toHaveBeenCalled();
+  expect({ ...item }).toStrictEqual({ type: 'event', ...stored });
+  expect(parse).toHaveBeenCalledOnce();
 });
 
 it('a waiting follower receives Events whatever their admission', async () => {

@@ -11,8 +11,5 @@ it('a position without an epoch is in epoch 0, and a sender can be a number', as
   buffer.missed({ session, seq: 3 });
   expect(
     await Array.fromAsync(buffer.follow([{ session, seq: 0 }], { live: false })),
-  ).toMatchObject([
-    { earliest: { session, epoch: 0, seq: 3 } },
-    { wire: { json: wires[3]!.json } },
-  ]);
+  ).toMatchObject([{ session, epoch: 0, seq: 3 }, { json: wires[3]!.json }]);
 });

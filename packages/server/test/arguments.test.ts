@@ -31,7 +31,7 @@ async function first<T>(items: AsyncIterable<T>): Promise<T | undefined> {
 
 interface Client {
   send(events: Sendable): Promise<unknown>;
-  /** Resolves with the first Event, as `{ wire: { event } }`. */
+  /** Resolves with the first Event, as `{ event }`. */
   read(request: SubscribeRequest): Promise<unknown>;
 }
 
@@ -39,7 +39,7 @@ function adapt(client: ReturnType<typeof connect | typeof connectHttp>): Client 
   onTestFinished(() => client.close());
   return {
     send: (events) => client.send(events),
-    read: async (request) => ({ wire: { event: await first(client.subscribe(request)) } }),
+    read: async (request) => ({ event: await first(client.subscribe(request)) }),
   };
 }
 
@@ -78,7 +78,7 @@ describe.each<[string, (url: string) => Client | Promise<Client>]>([
     await client.send(buildEvent({ session: 'other', seq: 0 }));
     await client.send(buildWire({ session: 's', seq: 0 }));
     await client.send(buildWire({ session: 's', seq: 1, id: 'wanted' }).json);
-    expect(await client.read(request)).toMatchObject({ wire: { event: { id: 'wanted' } } });
+    expect(await client.read(request)).toMatchObject({ event: { id: 'wanted' } });
   });
 
   it('a request of the wrong shape says what to pass', async () => {
@@ -187,7 +187,7 @@ it('an accepted peer sends a list of commands', async () => {
   const { port } = server.address() as AddressInfo;
   const received: string[] = [];
   for await (const message of await openSocket(new WebSocket(`ws://127.0.0.1:${port}`), hello)) {
-    if (message.type === 'event') received.push(message.wire.event.id);
+    if (message.type === 'event') received.push(message.event.id);
     if (received.length === ids.length) break;
   }
   expect(received).toEqual(ids);

@@ -72,7 +72,7 @@ async function read(url: string, count: number): Promise<string[]> {
   while (events.length < count) {
     const { value } = await items.next();
     if (value === undefined) break;
-    if (value.type === 'event') events.push(value.wire.json);
+    if (value.type === 'event') events.push(value.json);
   }
   return events;
 }

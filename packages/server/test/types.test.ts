@@ -49,7 +49,7 @@ it('a source can return Events with a payload typed by an interface', () => {
   expectTypeOf(async (request: Request, socket: WebSocket, base: AepEvent, data: Step) => {
     await acceptSocket(socket, { source: async () => [{ ...base, data }] });
     await streamEvents(request, async function* ({ live }) {
-      if (live) yield { type: 'exhausted', earliest: { session: 's', epoch: 0, seq: 1 } };
+      if (live) yield { type: 'exhausted', session: 's', epoch: 0, seq: 1 };
       yield { ...base, aep: '0.1', severity: 'info', data };
     });
     // @ts-expect-error A payload isn't an Event.

@@ -41,7 +41,7 @@ const BYTES = [
 
 async function firstEvent(items) {
   for await (const item of items) {
-    if (item.type === 'event') return (item.wire ?? item).event;
+    if (item.type === 'event') return item.event;
   }
 }
 

@@ -114,5 +114,5 @@ function readNotice([type, value]: readonly unknown[]): StreamMessage | undefine
   if (type !== 'exhausted' || !isObject(value)) return undefined;
   const { session, epoch, seq } = value;
   const isPosition = typeof session === 'string' && isCount(epoch) && isCount(seq);
-  return isPosition ? { type, earliest: { session, epoch, seq } } : undefined;
+  return isPosition ? { type, session, epoch, seq } : undefined;
 }

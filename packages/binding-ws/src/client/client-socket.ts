@@ -1,4 +1,4 @@
-import type { WireEvent } from '@aepkit/envelope';
+import type { EventItem } from '@aepkit/envelope';
 import { isLargerThan } from '@aepkit/envelope/internal';
 import { after, isNonEmptyString, type Timers } from '@aepkit/utils';
 
@@ -78,7 +78,7 @@ export type SocketFailure =
 export interface SocketEvents {
   /** Both sides have sent `hello`. */
   opened(endpoint: EndpointHello): void;
-  event(wire: WireEvent): void;
+  event(item: EventItem): void;
   /** A frame other than `closing`, `ping`, and the `pong` for an automatic ping. */
   frame(frame: Frame): void;
   /** A message couldn't be read. The socket stays open. */
@@ -214,7 +214,7 @@ export class ClientSocket {
     // Only `maxMessageBytes` applies, since a roster can be larger than any client frame.
     const message = decodeMessage(data, { maxEventBytes: Infinity, maxFrameLength: Infinity });
     if (this.#endpoint === undefined) this.#handleFirstMessage(message);
-    else if (message.type === 'event') this.#events.event(message.wire);
+    else if (message.type === 'event') this.#events.event(message);
     else if (message.type === 'frame') this.#handleFrame(message.frame);
     else if (message.type === 'invalid') {
       this.#events.invalid(message.code, truncateDetail(message.detail));

@@ -1,4 +1,4 @@
-import type { StreamItem } from '@aepkit/binding';
+import type { InvalidItem, StreamItem, WithheldItem } from '@aepkit/envelope';
 import { Fifo, Wakeup } from '@aepkit/utils';
 
 import { encodeFrame, type Frame } from '../frame.js';
@@ -15,10 +15,7 @@ export const MESSAGE_OVERHEAD = 512;
  * unreadable message, or a frame that answers none of your calls.
  */
 export type SocketMessage =
-  | StreamItem
-  | { readonly type: 'withheld' }
-  | { readonly type: 'invalid'; readonly code: string; readonly detail: string }
-  | { readonly type: 'frame'; readonly frame: Frame };
+  StreamItem | WithheldItem | InvalidItem | { readonly type: 'frame'; readonly frame: Frame };
 
 interface FlowControl {
   /** Stops the flow of messages. Returns false if that's not possible now. */
@@ -71,7 +68,7 @@ export class Inbox {
 }
 
 function lengthOf(message: SocketMessage): number {
-  if (message.type === 'event') return MESSAGE_OVERHEAD + message.wire.json.length;
+  if (message.type === 'event') return MESSAGE_OVERHEAD + message.json.length;
   if (message.type === 'frame') return MESSAGE_OVERHEAD + encodeFrame(message.frame).length;
   return MESSAGE_OVERHEAD + JSON.stringify(message).length;
 }

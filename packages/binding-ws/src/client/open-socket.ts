@@ -71,7 +71,7 @@ export async function openSocket(
   });
   const events: SocketEvents = {
     opened: opened.resolve,
-    event: (wire) => inbox.push({ type: 'event', wire }),
+    event: (item) => inbox.push(item),
     frame: (frame) => routeFrame(frame, { calls, inbox }),
     invalid: (code, detail) => inbox.push({ type: 'invalid', code, detail }),
     failed(failure) {
@@ -105,7 +105,7 @@ interface SocketParts {
 
 function routeFrame(frame: Frame, { calls, inbox }: Pick<SocketParts, 'calls' | 'inbox'>): void {
   if (frame.type === 'replay-exhausted') {
-    inbox.push({ type: 'exhausted', earliest: { session: frame.session, ...frame.earliest } });
+    inbox.push({ type: 'exhausted', session: frame.session, ...frame.earliest });
     return;
   }
   const isAnswer = calls.settle(frame);

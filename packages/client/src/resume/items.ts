@@ -1,4 +1,12 @@
-import { type Position, positionOf, type WireEvent } from '@aepkit/envelope';
+import {
+  type EventItem,
+  type ExhaustedItem,
+  type InvalidItem,
+  type Position,
+  positionOf,
+  type WireEvent,
+  type WithheldItem,
+} from '@aepkit/envelope';
 
 import type { Missing, Verdict } from './memory.js';
 import type { ResumeMode } from './resume-plan.js';
@@ -24,16 +32,10 @@ export type GapReason = 'exhausted' | 'not-stored' | 'not-listed' | 'stale-curso
  * - `redelivered`: the Event was received before, and its emitter has sent it again. Occurs only
  *   with the option `redeliveries`.
  */
-export interface EventItem extends WireEvent {
-  readonly type: 'event';
+export interface ReceivedItem extends EventItem {
   readonly position?: Position;
   readonly replaces: boolean;
   readonly redelivered?: true;
-}
-
-/** The endpoint's gap marker: it has no earlier Events from this session. A `gap` follows. */
-export interface ExhaustedItem extends Position {
-  readonly type: 'exhausted';
 }
 
 /** Events may be missing in the session, after `after` and before `earliest` if these are known. */
@@ -75,21 +77,20 @@ export type ResumeItem<Reason extends string = string> =
   | Rejected
   /** The endpoint accepted the request. `resume` shows how it asked for missed Events. */
   | { readonly type: 'open'; readonly resume: ResumeMode }
-  | EventItem
-  /** The endpoint removes all text from the Events, because the client has no token. */
-  | { readonly type: 'withheld' }
+  | ReceivedItem
+  | WithheldItem
+  /** The endpoint's gap marker. A `gap` follows. */
   | ExhaustedItem
   | GapItem
-  /** A message that this version cannot read. It was skipped. */
-  | { readonly type: 'invalid'; readonly code: string; readonly detail: string };
+  | InvalidItem;
 
 /** What happens to a subscription besides its Events. */
-export type SubscriptionStatus = Exclude<ResumeItem, EventItem | Rejected>;
+export type SubscriptionStatus = Exclude<ResumeItem, ReceivedItem | Rejected>;
 
-export function eventItem(wire: WireEvent, verdict: Exclude<Verdict, 'duplicate'>): EventItem {
+export function eventItem(wire: WireEvent, verdict: Exclude<Verdict, 'duplicate'>): ReceivedItem {
   const position = positionOf(wire.event);
   const replaces = verdict === 'replaces';
-  const item: EventItem =
+  const item: ReceivedItem =
     position === undefined
       ? { type: 'event', ...wire, replaces }
       : { type: 'event', ...wire, replaces, position };

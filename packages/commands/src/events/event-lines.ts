@@ -56,7 +56,7 @@ export class EventLines {
 
   async *#read(): AsyncGenerator<EventLine> {
     for await (const line of readLines([this.#file], { stdin: this.#context.stdin })) {
-      if (line.type === 'bad') this.skip(line, issueText(line));
+      if (line.type === 'invalid') this.skip(line, issueText({ ...line, message: line.detail }));
       if (line.type === 'skipped') this.skipped += line.count;
       if (line.type !== 'event') continue;
       // Replaying a log must not stop an agent, or allow a call, all over again.

@@ -88,7 +88,7 @@ async function validate(
 
 /** Returns the issues of a line that is not an Event. */
 function checkLine(item: Line): Issue[] {
-  if (item.type === 'bad') return [{ ...item, severity: 'error' }];
+  if (item.type === 'invalid') return [{ ...item, severity: 'error', message: item.detail }];
   if (item.type === 'blank') {
     return [
       { severity: 'warning', code: 'blank-line', message: 'a log must not have blank lines' },

@@ -28,8 +28,8 @@ export interface ReadLinesOptions {
 }
 
 /**
- * A line from a file. Only the first line of each unknown protocol version is reported as `bad`;
- * the rest are counted in a `skipped` item at the end of the file.
+ * A line from a file. Only the first line of each unknown protocol version is reported as
+ * `invalid`; the rest are counted in a `skipped` item at the end of the file.
  */
 export type Line = (
   JsonlItem | { readonly type: 'skipped'; readonly line: number; readonly count: number }
@@ -51,8 +51,8 @@ export async function* readLines(
       if (item.type !== 'skipped-version') return { file, ...item };
       reportedCount += 1;
       const version = JSON.stringify(item.version);
-      const message = `unknown protocol version ${version}. Further lines with it are not reported`;
-      return { file, ...item, type: 'bad', code: 'unsupported-version', path: '$.aep', message };
+      const detail = `unknown protocol version ${version}. Further lines with it are not reported`;
+      return { file, ...item, type: 'invalid', code: 'unsupported-version', path: '$.aep', detail };
     };
 
     try {

@@ -28,7 +28,7 @@ it('the position in a log is saved only after its line was shown, whatever the n
     '__proto__',
     followJsonl(dir.file('log'), { live: false }),
   )) {
-    if (item.type === 'bad') expect(await savedOffset()).toBeLessThan(item.end);
+    if (item.type === 'invalid') expect(await savedOffset()).toBeLessThan(item.end);
   }
   expect(await savedOffset()).toBe(4);
 });

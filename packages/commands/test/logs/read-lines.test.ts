@@ -26,7 +26,7 @@ describe('readLines', () => {
       line.type === 'event' ? line.event.id : `${line.type} ${String(line.line)}`,
     );
     // A leap second counts as the one before it.
-    expect(found).toEqual(['a1', 'o1', 'bad 2', 'a3', 'a2', 'o2', 'a4', 'o3']);
+    expect(found).toEqual(['a1', 'o1', 'invalid 2', 'a3', 'a2', 'o2', 'a4', 'o3']);
   });
 
   it('readLines reads the files of a log in order, counts lines of unknown versions, and reports an incomplete line', async () => {
@@ -39,10 +39,10 @@ describe('readLines', () => {
     writeFileSync(files[1] ?? '', `\uFEFF${at('three', '03')}`);
     expect(await Array.fromAsync(readLogs([files]))).toMatchObject([
       { type: 'event', line: 1, event: { id: 'one' } },
-      { type: 'bad', line: 2 },
+      { type: 'invalid', line: 2 },
       { type: 'blank', line: 5 },
-      { type: 'bad', line: 6 },
-      { type: 'bad', line: 7 },
+      { type: 'invalid', line: 6 },
+      { type: 'invalid', line: 7 },
       { type: 'skipped', line: 8, count: 2 },
       { type: 'note', line: 1 },
       { type: 'event', line: 1, event: { id: 'three' } },

@@ -72,7 +72,7 @@ class Wire implements Sink {
 
   readonly exhausted: Sink['exhausted'] = (earliest) => {
     const { session, epoch, seq } = earliest;
-    this.#put({ type: 'exhausted', earliest }, `(${session} starts at ${epoch}.${seq})`);
+    this.#put({ type: 'exhausted', ...earliest }, `(${session} starts at ${epoch}.${seq})`);
   };
 
   drained(): Promise<void> {

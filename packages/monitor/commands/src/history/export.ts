@@ -201,7 +201,7 @@ async function* collectorEvents(
     // Lines need no limit here, since the client limits the whole page.
     for await (const item of readJsonl([body], { maxLineBytes: Infinity })) {
       if (item.type !== 'event') {
-        const problem = item.type === 'bad' ? item.message : item.type;
+        const problem = item.type === 'invalid' ? item.detail : item.type;
         throw exportError(`the response has an invalid Event (${problem})`);
       }
       count += 1;

@@ -72,8 +72,8 @@ function* toLines(
   { onForeign, onDropped }: CloudEventOptions,
 ): Generator<Line> {
   if (size > MAX_LINE_BYTES) {
-    const message = `the CloudEvent or batch is larger than ${MAX_LINE_BYTES} bytes`;
-    yield { ...span, type: 'bad', code: 'line-too-long', path: '$', message };
+    const detail = `the CloudEvent or batch is larger than ${MAX_LINE_BYTES} bytes`;
+    yield { ...span, type: 'invalid', code: 'line-too-long', path: '$', detail };
     return;
   }
 
@@ -82,7 +82,7 @@ function* toLines(
     const text = decodeUtf8(bytes).trim();
     if (text !== '') texts = splitBatch(text, { maxBytes: MAX_LINE_BYTES });
   } catch (error) {
-    yield toBadLine(error, span);
+    yield toInvalidLine(error, span);
   }
   for (const text of texts) {
     try {
@@ -90,15 +90,21 @@ function* toLines(
       if (event === undefined) onForeign();
       else yield { ...span, type: 'event', ...event };
     } catch (error) {
-      yield toBadLine(error, span);
+      yield toInvalidLine(error, span);
     }
   }
 }
 
-function toBadLine(error: unknown, span: LineSpan): Line {
+function toInvalidLine(error: unknown, span: LineSpan): Line {
   if (error instanceof CloudEventError) {
-    return { ...span, type: 'bad', code: 'invalid-attribute', path: '$', message: error.message };
+    return {
+      ...span,
+      type: 'invalid',
+      code: 'invalid-attribute',
+      path: '$',
+      detail: error.message,
+    };
   }
   if (!(error instanceof EnvelopeError)) throw error;
-  return { ...span, type: 'bad', code: error.code, path: error.path, message: error.message };
+  return { ...span, type: 'invalid', code: error.code, path: error.path, detail: error.message };
 }

@@ -116,8 +116,8 @@ export class Follower {
 
   #report(path: string, note: LogNote): void {
     const example = relative(this.#options.folder, path);
-    if (note.type === 'bad' || note.type === 'tail' || note.type === 'skipped-version') {
-      const code = note.type === 'bad' ? note.code : note.type;
+    if (note.type === 'invalid' || note.type === 'tail' || note.type === 'skipped-version') {
+      const code = note.type === 'invalid' ? note.code : note.type;
       this.skipped += 1;
       this.#ignore({
         unit: 'line',
