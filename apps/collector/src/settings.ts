@@ -65,7 +65,7 @@ export function rejectUnused(
   chosen?: Plugin,
 ): void {
   const { 'store-password-file': password, 'store-mb': mb, synchronous } = settings;
-  const otherStores = plugins.filter((each) => each !== chosen && each.store && !each.setup);
+  const otherStores = plugins.filter((each) => each !== chosen && isOnlyAStore(each));
   const unused = [
     chosen === undefined ? { 'store-password-file': password } : { 'store-mb': mb, synchronous },
     ...otherStores.map((plugin) => plugin.settings ?? {}),
@@ -73,6 +73,11 @@ export function rejectUnused(
   for (const [key, setting] of unused.flatMap((table) => Object.entries(table))) {
     if (!isDeepStrictEqual(own(values, key), setting.default)) throw unusedError(key, chosen?.name);
   }
+}
+
+/** A plugin with `setup` may use its settings even if its store wasn't chosen. */
+function isOnlyAStore(plugin: Plugin): boolean {
+  return plugin.store !== undefined && plugin.setup === undefined;
 }
 
 export function unusedError(key: string, kind = 'folder'): Error {
@@ -85,11 +90,11 @@ export function describeError(error: Error): string {
   const { option, recorded, problem } = error;
   const [key, unit, max] =
     option === 'maxBytes' ? ['store-mb', MB, MAX_MB] : ['store-days', DAY_MS, MAX_DAYS];
-  const value =
+  const remedy =
     recorded === undefined
-      ? 'and the limit that it had'
-      : Math.min(Math.ceil(recorded / unit), max);
-  return `${problem}. To keep them, start with --${key} ${value}. A lower value deletes them`;
+      ? `set --${key} to its previous value`
+      : `start with --${key} ${Math.min(Math.ceil(recorded / unit), max)}`;
+  return `${problem}. To keep them, ${remedy}. A lower value deletes them`;
 }
 
 /** A plugin's log may have its own copy of the class. */

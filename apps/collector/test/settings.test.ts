@@ -10,6 +10,7 @@ import { replaceBuiltins } from '@aepkit/testkit/system';
 import { expect, it, vi } from 'vitest';
 
 import { COLLECTOR } from '../src/collector.js';
+import { describeError } from '../src/settings.js';
 import { post, replay, start } from './support.js';
 
 const DAY_MS = 86_400_000;
@@ -49,6 +50,13 @@ it('a forgotten --store-days does too, and a lower one is announced', async () =
   const { logger, until } = watchLogger();
   await start({ ...settings, 'store-days': 7 }, { logger });
   await until(/deleting Events beyond 7 days. The log had a limit of 30 days/);
+});
+
+it("a forgotten limit that the log didn't record is named without a value", () => {
+  const details = { code: 'limit-unset', option: 'maxBytes', problem: 'Events would be deleted' };
+  expect(describeError(Object.assign(new Error(), details))).toContain(
+    'To keep them, set --store-mb to its previous value.',
+  );
 });
 
 it('--store-days applies to a folder', async () => {
