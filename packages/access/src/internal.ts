@@ -2,5 +2,5 @@ export { proofNeeded } from './errors.js';
 export { isLoopbackHost } from './host.js';
 export { isLocal } from './request-rules.js';
 export { createSecret } from './secrets.js';
-export { NO_TOKENS_LINE, tokenLine } from './token-file.js';
+export { findPlainToken, NO_TOKENS_LINE, tokenLine } from './token-file.js';
 export { MAX_TOKENS, singleToken } from './tokens.js';

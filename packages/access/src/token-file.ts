@@ -1,6 +1,7 @@
 import { unescape } from 'node:querystring';
 
 import { isRfc3339 } from '@aepkit/envelope/internal';
+import { ignoreErrors } from '@aepkit/utils';
 
 import { AccessConfigError } from './errors.js';
 import { type Scope, SCOPES } from './principal.js';
@@ -39,19 +40,29 @@ export function parseTokenFile(text: string): TokenEntry[] {
   for (const [index, raw] of text.split('\n').entries()) {
     const content = raw.trim();
     if (content === '' || content.startsWith('#')) continue;
-    entries.push(parseLine(content, index + 1));
-    lines.push(index + 1);
+    const line = index + 1;
+    entries.push(normalizeEntry(parseLine(content, line), `line ${line}`, line));
+    lines.push(line);
   }
   checkUnique(entries, (index) => `line ${String(lines[index])}`, lines);
   return entries;
 }
 
+/** Returns the token on a line of a token file, if the line is valid and grants `scope`. */
+export function findPlainToken(content: string, scope: Scope): string | undefined {
+  const [entry] = ignoreErrors(() => parseTokenFile(content)) ?? [];
+  if (entry?.scopes.includes(scope) !== true) return undefined;
+  const { token } = parseLine(content.trim(), 1);
+  // Normalizing only changes a plain token. A hash, key or user is nothing that a client can send.
+  return token === entry.token ? undefined : token;
+}
+
+/** Returns the entry as it's written, with its values unchecked and its token unhashed. */
 function parseLine(content: string, line: number): TokenEntry {
-  const location = `line ${line}`;
   const invalid = (): AccessConfigError =>
     new AccessConfigError(
       'invalid-line',
-      `${location}: expected "name scopes token", then at most one each of agent=, session=, expires=, rate=, person= and only=own`,
+      `line ${line}: expected "name scopes token", then at most one each of agent=, session=, expires=, rate=, person= and only=own`,
       line,
     );
 
@@ -73,7 +84,7 @@ function parseLine(content: string, line: number): TokenEntry {
     seen.add(limit);
     entry = withLimit(entry, limit, value);
   }
-  return normalizeEntry(entry, location, line);
+  return entry;
 }
 
 /** An invalid time or rate becomes NaN, which `normalizeEntry` rejects. */

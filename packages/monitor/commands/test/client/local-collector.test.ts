@@ -38,10 +38,10 @@ describe('findEndpoint', () => {
     ['the file of an owner', `${owner()}\n`, OWNER],
     [
       'the first line with the scope control',
-      '# mine\nweb observe first-token-12\nold all sha256:00\nme emit,control second-token-1\n',
-      'second-token-1',
+      '# mine\nweb observe first-token-0001\nold all sha256:00\nme emit,control second-token-001\n',
+      'second-token-001',
     ],
-    ['the scope all', 'me all the-token-0001', 'the-token-0001'],
+    ['the scope all', 'me all the-token-000001', 'the-token-000001'],
   ])('findEndpoint reads a token file: %s', async (_name, text, token) => {
     await using home = await tempDir();
     await writeFile(home.file('t'), text, { mode: 0o600 });
@@ -54,8 +54,10 @@ describe('findEndpoint', () => {
   });
 
   it.each([
-    ['has no aepkit token', 'web observe first-token-12\n', 0o600],
+    ['has no aepkit token', 'web observe first-token-0001\n', 0o600],
     ['has no aepkit token', 'https://kim:hunter2@git.example\n', 0o600],
+    ['has no aepkit token', `me all sha256:${'0'.repeat(64)}\nyou all user:1000`, 0o600],
+    ['has no aepkit token', 'not all of-these-words are a token', 0o600],
     ['has no aepkit token', 'hvs.a-token-of-vault', 0o600],
     ['has no aepkit token', '{"token":"of-another-program"}', 0o600],
     ['has no aepkit token', owner({ url: 'http://127.0.0.1:9000' }), 0o600],
