@@ -85,6 +85,9 @@ describe('a follower that resumes', () => {
     ['add', 'add, move .1, add, move .2, add, gzip .1', 'lost 2 3'],
     ['add', 'move .1, add, move .2, add, gzip .1, gzip .2', 'lost 2'],
     ['add', 'move .1, add, move .2, add, gzip .2', 'lost 2'],
+    // Only gzip archives are opened, so these two just need the right name.
+    ['add', 'move .1, add, move .2, add, shift .2 .2.xz', 'lost 2'],
+    ['add', 'move .1, add, move .2, add, shift .2 .2.zst', 'lost 2'],
     ['add, move .1, empty', 'gzip .1, add', '1'],
     ['add, move .1, empty, zlib .1', 'add', '1'],
     ['add, move .1, add', 'move .2, add, zlib .1', '2'],

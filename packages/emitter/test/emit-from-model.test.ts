@@ -25,6 +25,7 @@ describe('an Event from a model', () => {
       emitFromModel(session, input);
     }
     const all = await events();
+    expect(all).toHaveLength(2 * inputs.length);
     const bare = ({ id, time, seq, ...rest }: AepEvent): unknown => [
       typeof id,
       typeof time,

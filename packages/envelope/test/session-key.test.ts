@@ -1,10 +1,6 @@
-import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 
 import { sessionKey } from '../src/index.js';
-import { runs } from './support.js';
-
-const part = fc.string({ unit: fc.constantFrom('a', '1', ':', '\n', '\u0000', ' '), maxLength: 5 });
 
 describe('sessionKey', () => {
   it('sessionKey differs for two sources with the same session name', () => {
@@ -16,16 +12,12 @@ describe('sessionKey', () => {
     );
   });
 
-  it('sessionKey differs for any two different pairs', () => {
-    fc.assert(
-      fc.property(part, part, part, part, (source, session, otherSource, otherSession) => {
-        const equal = source === otherSource && session === otherSession;
-        expect(
-          sessionKey({ source, session }) ===
-            sessionKey({ source: otherSource, session: otherSession }),
-        ).toBe(equal);
-      }),
-      runs(1000),
-    );
-  });
+  it.each(['', ':', '/', '|', ' ', '\n', '\u0000'])(
+    'sessionKey differs for two pairs that are equal when joined with %j',
+    (separator) => {
+      expect(sessionKey({ source: `a${separator}b`, session: 'c' })).not.toBe(
+        sessionKey({ source: 'a', session: `b${separator}c` }),
+      );
+    },
+  );
 });

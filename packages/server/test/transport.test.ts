@@ -148,3 +148,19 @@ it('aep.transport stores nothing once the server has closed', async () => {
   await aep.close();
   await expect(transport.send([buildWire()])).rejects.toMatchObject({ code: 'closing' });
 });
+
+it('the server lets go of an emitter that has finished, and only closes the others', async () => {
+  const aep = createServer({ token });
+  const attach = () => {
+    const transport = aep.transport.fork();
+    const close = vi.fn(() => transport.close());
+    transport.attach({ agent: 'a', close });
+    return { transport, close };
+  };
+  const [finished, running] = [attach(), attach()];
+  await finished.transport.close();
+
+  await aep.close();
+  expect(finished.close).not.toHaveBeenCalled();
+  expect(running.close).toHaveBeenCalledOnce();
+});
