@@ -1,7 +1,8 @@
 import { join } from 'node:path';
 
 import type { AepEvent } from '@aepkit/envelope';
-import { hasLines, openSpool } from '@aepkit/spool';
+import { openSpool } from '@aepkit/spool';
+import { hasLines } from '@aepkit/spool/internal';
 import { launch } from '@aepkit/testkit';
 import { cleanEnv } from '@aepkit/testkit/commands';
 import { vi } from 'vitest';

@@ -68,15 +68,16 @@ export interface Principal {
   readonly only?: CallerRestriction | undefined;
   /** Identifies the configured token. A new token with the same name gets a different id. */
   readonly tokenId?: string;
-  /** Set for a login: when it ends, in milliseconds since 1970, or `Infinity`. */
+  /** @internal Set for a login: when it ends, in milliseconds since 1970, or `Infinity`. */
   readonly loginExpiresAt?: number;
   /** Overrides the endpoint's rate limit, in Events or requests per second. */
   readonly rate?: number | undefined;
-  /** Set for the limited owner token. Its holder gets all rights with `proveOwner`. */
+  /** @internal Set for the limited owner token. Its holder gets all rights with `proveOwner`. */
   readonly needsProof?: true;
   /**
    * Set for the hooks of the owner's agents, never for a token. Only hooks can append to the
    * owner's sessions or refer to files and processes on this machine.
+   * @internal
    */
   readonly isHook?: true;
 }

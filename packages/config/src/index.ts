@@ -1,4 +1,3 @@
-export { type SettingChanges } from './change-settings.js';
 export { ConfigError, type ConfigErrorCode, type ConfigOrigin } from './errors.js';
 export { type Resolved, resolveSettings, type Sources } from './resolve.js';
 export {

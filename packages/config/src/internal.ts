@@ -1,4 +1,4 @@
-export { changeSettings, saveSettings } from './change-settings.js';
+export { changeSettings, saveSettings, type SettingChanges } from './change-settings.js';
 export { describeSettings, flagHelp, flagUsage, settingsList } from './reference.js';
 export { lockSetting, variableName } from './setting.js';
 export { BUFFER_BYTES, bufferSettings, dataSettings } from './settings.js';

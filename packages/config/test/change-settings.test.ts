@@ -5,8 +5,8 @@ import { join } from 'node:path';
 import { needs } from '@aepkit/testkit/system';
 import { expect, it, onTestFinished } from 'vitest';
 
-import { changeSettings, saveSettings } from '../src/change-settings.js';
-import { ConfigError, type SettingChanges } from '../src/index.js';
+import { changeSettings, saveSettings, type SettingChanges } from '../src/change-settings.js';
+import { ConfigError } from '../src/index.js';
 import { collectorSettings } from './settings.js';
 
 const change = (text: string, changes: SettingChanges): string =>

@@ -41,7 +41,6 @@ export type { EmitterOptions, EmitterIssue } from './options.js';
 export type { Loss, LossReason, LostEvent } from './losses.js';
 export type {
   MemoryTransport,
-  QuestionPreview,
   SessionClaims,
   Transport,
   FailedAttempt,

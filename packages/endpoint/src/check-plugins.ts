@@ -1,5 +1,6 @@
 // Static checks that run no plugin code, so `aep config check` can use them too.
-import { type Plugin, ROUTE_REJECTIONS, SERVICE_WORKERS, SETTINGS } from '@aepkit/plugin';
+import type { Plugin } from '@aepkit/plugin';
+import { ROUTE_REJECTIONS, SERVICE_WORKERS, SETTINGS } from '@aepkit/plugin/internal';
 import { isObject } from '@aepkit/utils';
 
 import type { EndpointDefinition } from './definition.js';

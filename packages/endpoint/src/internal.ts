@@ -3,5 +3,5 @@ export { collectSettings, loadConfiguration, resolvePlugins } from './configurat
 export { wrapErrors } from './errors.js';
 export { createApp } from './http-statuses.js';
 export { VERSION } from './router.js';
-export { readNotices } from './state-store.js';
+export { createStateStore, readNotices } from './state-store.js';
 export { SILENT_LOGGER } from '@aepkit/server/internal/wiring';

@@ -7,11 +7,16 @@ import {
   loadSettings,
   type Resolved,
   resolveSettings,
-  type SettingChanges,
   type Settings,
 } from '@aepkit/config';
-import { configPath, saveSettings, variableName } from '@aepkit/config/internal';
-import type { EditableSetting, Logger, SettingsControl } from '@aepkit/plugin';
+import {
+  configPath,
+  saveSettings,
+  type SettingChanges,
+  variableName,
+} from '@aepkit/config/internal';
+import type { Logger } from '@aepkit/plugin';
+import type { EditableSetting, SettingsControl } from '@aepkit/plugin/internal';
 import { serial } from '@aepkit/utils';
 
 import type { AllValues, Configuration } from './configuration.js';

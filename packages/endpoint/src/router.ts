@@ -7,9 +7,9 @@ import {
   json,
   type Logger,
   type RouteOptions,
-  type RouteRejection,
   type UpgradeHandler,
 } from '@aepkit/plugin';
+import type { RouteRejection } from '@aepkit/plugin/internal';
 import { rejectionLogger } from '@aepkit/server/internal/wiring';
 import { defined, ignoreErrors } from '@aepkit/utils';
 import type { Context, Hono } from 'hono';

@@ -16,12 +16,13 @@ import { formatForTerminal } from './terminal-log.js';
 const EXIT_INTERRUPTED = 130;
 
 export interface RunOptions extends Omit<EndpointOptions, 'logger'> {
-  /** Extra text for the startup message, after the URL. */
+  /** @internal Extra text for the startup message, after the URL. */
   readonly description?: string;
   /**
    * Returns a greeting to print after the startup message. If stderr is a terminal, it replaces
    * that message, and the log level defaults to `warn`. Only then may it contain a secret, since
    * any other output can end up in a log.
+   * @internal
    */
   readonly greet?: (endpoint: Endpoint) => string | Promise<string>;
 }

@@ -3,7 +3,7 @@ import type { IncomingMessage } from 'node:http';
 import type { Access } from '@aepkit/access';
 import { isLocal } from '@aepkit/access/internal';
 import { requestInfo } from '@aepkit/binding';
-import type { ServiceWorkers } from '@aepkit/plugin';
+import type { ServiceWorkers } from '@aepkit/plugin/internal';
 
 import { callPlugin } from './call-plugin.js';
 

@@ -13,21 +13,12 @@ import type { SettingSources } from '@aepkit/config';
 import { dataSettings } from '@aepkit/config/internal';
 import { type AepEvent, wireEvent } from '@aepkit/envelope';
 import { memoryLog } from '@aepkit/hub';
-import {
-  definePlugin,
-  type Host,
-  type Logger,
-  type Plugin,
-  type Service,
-  type StateStore,
-} from '@aepkit/plugin';
-import { SILENT_LOGGER } from '@aepkit/server/internal/wiring';
+import { definePlugin, type Host, type Logger, type Plugin, type Service } from '@aepkit/plugin';
 import { isInstance, serial, Wakeup } from '@aepkit/utils';
 import { replaceFile } from '@aepkit/utils/files';
 
 import type { Store } from './definition.js';
 import { type Endpoint, startEndpoint } from './start-endpoint.js';
-import { EndpointState } from './state-store.js';
 
 export interface TestOptions {
   /**
@@ -111,14 +102,6 @@ export function fakeService<T>(service: Service<T>, value: NoInfer<T | Partial<T
       host.provide(service, value as T);
     },
   });
-}
-
-/**
- * Returns a `host.state` for testing part of a plugin without an endpoint. A second one for the
- * same folder acts as a restart. Without a folder, it keeps values in memory.
- */
-export function createStateStore(data?: string): StateStore {
-  return new EndpointState(data, SILENT_LOGGER);
 }
 
 /**

@@ -2,14 +2,8 @@ import { writeFile } from 'node:fs/promises';
 
 import { boolean, type SettingSources } from '@aepkit/config';
 import { memoryLog } from '@aepkit/hub';
-import {
-  definePlugin,
-  defineService,
-  type Host,
-  optional,
-  type Plugin,
-  SETTINGS,
-} from '@aepkit/plugin';
+import { definePlugin, defineService, type Host, optional, type Plugin } from '@aepkit/plugin';
+import { SETTINGS } from '@aepkit/plugin/internal';
 import { ReplayBuffer } from '@aepkit/replay-buffer';
 import { tempDir } from '@aepkit/testkit';
 import { expect, it, onTestFinished } from 'vitest';

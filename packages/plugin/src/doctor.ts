@@ -5,13 +5,14 @@ export { type LoadedState, readState } from './state-files.js';
 export interface DoctorContext {
   /** The collector's URL and a read token, or undefined if it isn't responding. */
   readonly collector: { readonly url: string; readonly token: string } | undefined;
-  /** The remote collector in `AEP_URL`, if any. It may be unreachable. */
+  /** @internal The remote collector in `AEP_URL`, if any. It may be unreachable. */
   readonly remote?: { readonly url: string; readonly token: string | undefined } | undefined;
   /** The command's working directory, or undefined if it was deleted. */
   readonly cwd?: string | undefined;
   /**
    * Whether a sandbox may make folders look read-only.
    * @defaultValue false
+   * @internal
    */
   readonly mayBeSandboxed?: boolean;
 }

@@ -1,6 +1,7 @@
-// Services that every endpoint provides. Few plugins need them, so they aren't part of `Host`.
+// Services that every endpoint provides. Only the monitor needs them, so they aren't part of `Host`.
 import type { AccessErrorCode } from '@aepkit/access';
-import type { ConfigOrigin, Setting, SettingChanges, SettingSources } from '@aepkit/config';
+import type { ConfigOrigin, Setting, SettingSources } from '@aepkit/config';
+import type { SettingChanges } from '@aepkit/config/internal';
 
 import { defineService, type Service } from './service.js';
 

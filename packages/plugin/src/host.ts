@@ -21,7 +21,7 @@ export interface RouteOptions {
   readonly obeysSenders?: boolean;
 }
 
-/** The endpoint, as a plugin sees it. Built-in plugins get nothing more than yours does. */
+/** The endpoint, as a plugin sees it. */
 export interface Host {
   /** The endpoint's id. */
   readonly id: string;
@@ -65,7 +65,10 @@ export interface Host {
    * @throws TypeError if the path already has a handler
    */
   upgrade(path: string, protocol: string, handle: UpgradeHandler): void;
-  /** Registers a function that turns the errors it recognizes into responses, on every route. */
+  /**
+   * Registers a function that turns the errors it recognizes into responses, on every route.
+   * @internal
+   */
   mapErrors(map: (error: unknown) => RouteError | undefined): void;
 
   /**

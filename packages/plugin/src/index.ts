@@ -9,15 +9,6 @@ export type {
   UpgradeHandler,
 } from './host.js';
 export type { DoctorContext, Finding } from './doctor.js';
-export {
-  type EditableSetting,
-  ROUTE_REJECTIONS,
-  type RouteRejection,
-  SERVICE_WORKERS,
-  type ServiceWorkers,
-  SETTINGS,
-  type SettingsControl,
-} from './endpoint-services.js';
 export type { Ignored, IgnoredInput, IgnoredTotal } from './ignored.js';
 export { json } from './json.js';
 export type { LogOptions, LogProvider, ProvidedLog } from './log-provider.js';

@@ -9,8 +9,7 @@ import { errorCode } from '@aepkit/utils/files';
  * - `not-a-spool`: the path isn't a folder, contains other files, or belongs to another user.
  * - `no-space`: the disk or quota is full, or a file exceeds `ulimit -f`. Reaching `maxBytes` drops
  *   lines instead of throwing.
- * - `unavailable`: a file system call failed (see `cause`), or the `label` passed to `append` isn't
- *   valid in a file name.
+ * - `unavailable`: a file system call failed (see `cause`).
  * - `closed`: the spool has been closed.
  */
 export type SpoolErrorCode =

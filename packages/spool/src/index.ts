@@ -1,5 +1,4 @@
 export { SpoolError } from './errors.js';
-export { hasLines, hasLinesOrLosses } from './folder.js';
 export { openSpool } from './spool.js';
 export type { SpoolErrorCode } from './errors.js';
 export type { Spool, SpoolStats } from './spool.js';

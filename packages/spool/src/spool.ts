@@ -39,12 +39,15 @@ export class Spool {
    * When the spool is full, the oldest `expendable` lines are dropped to make room for lines that
    * aren't expendable. New lines that still don't fit are dropped and counted.
    *
-   * @param label an optional name for {@link Spool.linesByLabel}: letters, digits, `_` and `-`
    * @throws {@link SpoolError} `line-too-long` or `invalid-line` if a line is rejected, in which
    * case none are stored
    * @throws {@link SpoolError} `no-space`, `unavailable` or `closed` if the write fails. Some lines
    * may have been stored, and with `no-space` the rest count as dropped
    */
+  append(lines: readonly SpoolLine[]): Promise<AppendOutcome>;
+  /** @internal `label` is a name for {@link Spool.linesByLabel}: letters, digits, `_` and `-`. */
+  // eslint-disable-next-line @typescript-eslint/unified-signatures -- only the first is public
+  append(lines: readonly SpoolLine[], label?: string): Promise<AppendOutcome>;
   append(lines: readonly SpoolLine[], label = ''): Promise<AppendOutcome> {
     // The caller may change its list while this append waits.
     const copy = lines.map((line) => ({ ...line }));
@@ -108,6 +111,7 @@ export class Spool {
   /**
    * Returns the number of queued lines per label, without reading them. Unlabelled lines are
    * counted under the empty string.
+   * @internal
    */
   async linesByLabel(): Promise<ReadonlyMap<string, number>> {
     const { entries } = await this.#guard(() => this.#folder.list());

@@ -5,7 +5,8 @@ import { tempDir } from '@aepkit/testkit';
 import { createNamedPipe, needs, skipUnless } from '@aepkit/testkit/system';
 import { expect, it } from 'vitest';
 
-import { hasLines, openSpool } from '../src/index.js';
+import { openSpool } from '../src/index.js';
+import { hasLines } from '../src/internal.js';
 import { drainAll, lines } from './support.js';
 
 it.each([['a\nb'], ['a\rb'], ['']])('spool rejects %j as a line', async (text) => {

@@ -15,7 +15,8 @@ import { needs } from '@aepkit/testkit/system';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 
-import { hasLines, openSpool, type Spool } from '../src/index.js';
+import { openSpool, type Spool } from '../src/index.js';
+import { hasLines } from '../src/internal.js';
 import { drainAll, expendable, lines, replaceFileSystem } from './support.js';
 
 describe('append and drain', () => {

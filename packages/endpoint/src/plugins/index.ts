@@ -1,5 +1,4 @@
 // `@aepkit/endpoint/plugins`: the features that the relay and the collector share.
-export { type RedactionValues, redactorOptions } from '@aepkit/config/internal/redaction';
 export { identityPlugin } from './identity/index.js';
 export { PROTOCOLS } from './protocols.js';
 export { REDACTION, type Redaction, redactPlugin } from './redact/index.js';

@@ -1,7 +1,7 @@
 import { setImmediate } from 'node:timers/promises';
 
 import type { HookRecord } from '@aepkit/adapters/kit';
-import { hasLines } from '@aepkit/spool';
+import { hasLines } from '@aepkit/spool/internal';
 import { reservePort, tempDir } from '@aepkit/testkit';
 import { expect, it } from 'vitest';
 

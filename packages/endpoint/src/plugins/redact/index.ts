@@ -6,13 +6,22 @@ import { createRedactor, type Redactor, SessionSecrets } from '@aepkit/redaction
 import { Pipeline } from './pipeline.js';
 import { pickRedactionValues, settings } from './settings.js';
 
-/** The user's redaction settings, for a plugin that redacts the Events it creates. */
+/** Lets a plugin redact text according to the user's settings. */
 export interface Redaction {
-  /** The current values. `redactorOptions` turns them into options for `createRedactor`. */
+  /**
+   * The current values. `redactorOptions` turns them into options for `createRedactor`.
+   * @internal
+   */
   values(): RedactionValues;
-  /** Calls `apply` before new values take effect. If it rejects, the old ones are kept. */
+  /**
+   * Calls `apply` before new values take effect. If it rejects, the old ones are kept.
+   * @internal
+   */
   onChange(apply: (values: RedactionValues) => void | Promise<void>): void;
-  /** The secrets that plugins have found so far, by session id. They are only ever in memory. */
+  /**
+   * The secrets that plugins have found so far, by session id. They are only ever in memory.
+   * @internal
+   */
   readonly secrets: SessionSecrets;
   /**
    * Removes secrets from a session's text before it leaves the endpoint, regardless of its capture

@@ -5,7 +5,7 @@ import { basename, dirname, join } from 'node:path';
 
 import { type OwnerToken, readOwnerToken } from '@aepkit/access/internal/owner-token';
 import type { UserEnvironment } from '@aepkit/config/internal/folders';
-import { hasLines } from '@aepkit/spool';
+import { hasLines } from '@aepkit/spool/internal';
 import { isLoopback } from '@aepkit/utils/http';
 
 import { hookFolder, spoolFolder } from '../folders/index.js';

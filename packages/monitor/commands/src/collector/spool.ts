@@ -17,7 +17,8 @@ import {
   UsageError,
 } from '@aepkit/commands';
 import { describePlainCollector, findCollector } from '@aepkit/history/storage/running-collector';
-import { hasLines, openSpool, SpoolError } from '@aepkit/spool';
+import { openSpool, SpoolError } from '@aepkit/spool';
+import { hasLines } from '@aepkit/spool/internal';
 import { formatCount } from '@aepkit/utils';
 import { Command } from '@commander-js/extra-typings';
 

@@ -1,8 +1,9 @@
 import { localUrl } from '@aepkit/access/internal/owner-token';
 import { ConfigError } from '@aepkit/config';
 import { ROUTES } from '@aepkit/model/api';
-import { definePlugin, RouteError, SETTINGS } from '@aepkit/plugin';
+import { definePlugin, RouteError } from '@aepkit/plugin';
 import { type Finding, ok, warning } from '@aepkit/plugin/doctor';
+import { SETTINGS } from '@aepkit/plugin/internal';
 import { readState } from '@aepkit/plugin/internal/state-files';
 import { serial } from '@aepkit/utils';
 

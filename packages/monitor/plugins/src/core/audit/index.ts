@@ -1,6 +1,7 @@
 import { DATA_FOLDER } from '@aepkit/history/storage';
 import { ROUTES } from '@aepkit/model/api';
-import { definePlugin, ROUTE_REJECTIONS } from '@aepkit/plugin';
+import { definePlugin } from '@aepkit/plugin';
+import { ROUTE_REJECTIONS } from '@aepkit/plugin/internal';
 import { serial } from '@aepkit/utils';
 
 import { API, API_CALLS } from '../api/index.js';

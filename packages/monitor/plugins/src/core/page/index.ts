@@ -11,8 +11,8 @@ import {
   optional,
   type Plugin,
   RouteError,
-  SERVICE_WORKERS,
 } from '@aepkit/plugin';
+import { SERVICE_WORKERS } from '@aepkit/plugin/internal';
 import type { Context } from 'hono';
 import { getMimeType } from 'hono/utils/mime';
 

@@ -1,5 +1,6 @@
 import { ROUTES, type SettingState } from '@aepkit/model/api';
-import { definePlugin, type EditableSetting, RouteError, SETTINGS } from '@aepkit/plugin';
+import { definePlugin, RouteError } from '@aepkit/plugin';
+import { type EditableSetting, SETTINGS } from '@aepkit/plugin/internal';
 
 import { API } from '../api/index.js';
 

@@ -3,7 +3,8 @@ import { setTimeout as sleep } from 'node:timers/promises';
 
 import { targetName } from '@aepkit/agents/hook-client/protocol';
 import type { Logger } from '@aepkit/plugin';
-import { hasLines, hasLinesOrLosses, openSpool } from '@aepkit/spool';
+import { openSpool } from '@aepkit/spool';
+import { hasLines, hasLinesOrLosses } from '@aepkit/spool/internal';
 import { backgroundTimers, delay, own, serial, tryParseJson } from '@aepkit/utils';
 
 import { FROM_HOOKS } from './hook-principal.js';

@@ -1,8 +1,9 @@
 import { agentFolderVariables } from '@aepkit/agents/hook-client';
 import { Service, ServiceError } from '@aepkit/agents/installation/service';
 import { ROUTES } from '@aepkit/model/api';
-import { definePlugin, optional, RouteError, SETTINGS } from '@aepkit/plugin';
+import { definePlugin, optional, RouteError } from '@aepkit/plugin';
 import { type Finding, ok, warning } from '@aepkit/plugin/doctor';
+import { SETTINGS } from '@aepkit/plugin/internal';
 
 import { API } from '../../core/index.js';
 import { PROGRAM } from './program.js';

@@ -2,8 +2,7 @@ import { createHmac } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
 
 import { fetchAsHook } from '@aepkit/agents/hook-client/testing';
-import type { SettingChanges } from '@aepkit/config';
-import { changeSettings } from '@aepkit/config/internal';
+import { changeSettings, type SettingChanges } from '@aepkit/config/internal';
 import { httpPlugin } from '@aepkit/endpoint';
 import { collectSettings } from '@aepkit/endpoint/internal';
 import { redactPlugin } from '@aepkit/endpoint/plugins';

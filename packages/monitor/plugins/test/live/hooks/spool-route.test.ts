@@ -2,7 +2,8 @@
 import { cp, mkdir, writeFile } from 'node:fs/promises';
 
 import { adapter as claudeCode } from '@aepkit/adapters/claude-code';
-import { hasLines, openSpool } from '@aepkit/spool';
+import { openSpool } from '@aepkit/spool';
+import { hasLines } from '@aepkit/spool/internal';
 import { reservePort, tempDir, watchLogger } from '@aepkit/testkit';
 import { expect, it, onTestFinished } from 'vitest';
 

@@ -1,5 +1,6 @@
 import type { Logger } from '@aepkit/plugin';
-import { hasLines, openSpool } from '@aepkit/spool';
+import { openSpool } from '@aepkit/spool';
+import { hasLines } from '@aepkit/spool/internal';
 import { tempDir } from '@aepkit/testkit';
 import { describe, expect, it } from 'vitest';
 

@@ -5,7 +5,7 @@ import { dirname } from 'node:path';
 
 import { AGENTS, loadAgent } from '@aepkit/agents';
 import { findAgentProcess, processScope } from '@aepkit/agents/process';
-import { createStateStore } from '@aepkit/endpoint/testing';
+import { createStateStore } from '@aepkit/endpoint/internal';
 import type { AepEvent, WireEvent } from '@aepkit/envelope';
 import { type History, openHistory } from '@aepkit/history';
 import { tempDir } from '@aepkit/testkit';

@@ -1,6 +1,5 @@
 import { AGENTS } from '@aepkit/agents';
-import { SILENT_LOGGER } from '@aepkit/endpoint/internal';
-import { createStateStore } from '@aepkit/endpoint/testing';
+import { createStateStore, SILENT_LOGGER } from '@aepkit/endpoint/internal';
 import type { WireEvent } from '@aepkit/envelope';
 import { openHistory } from '@aepkit/history';
 import { computeStatus } from '@aepkit/model/activity';

@@ -6,7 +6,7 @@ import { adapter } from '@aepkit/adapters/claude-code';
 import type { HookAdapter } from '@aepkit/adapters/kit';
 import { agentFolder, loadAgent } from '@aepkit/agents';
 import { TRANSCRIPT_FORMATS } from '@aepkit/agents/transcripts';
-import { createStateStore } from '@aepkit/endpoint/testing';
+import { createStateStore } from '@aepkit/endpoint/internal';
 import type { AepEvent, WireEvent } from '@aepkit/envelope';
 import { type History, openHistory } from '@aepkit/history';
 import { IMPORTS_STATE } from '@aepkit/history/storage/data-folder';

@@ -1,7 +1,7 @@
 import { appendFileSync, mkdirSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 
-import { createStateStore } from '@aepkit/endpoint/testing';
+import { createStateStore } from '@aepkit/endpoint/internal';
 import type { History } from '@aepkit/history';
 import type { ImportProgress } from '@aepkit/model/api';
 import { describe, expect, it, vi } from 'vitest';

@@ -14,7 +14,7 @@ import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 
 import { findTranscripts } from '@aepkit/agents/transcripts';
-import { createStateStore } from '@aepkit/endpoint/testing';
+import { createStateStore } from '@aepkit/endpoint/internal';
 import { CAPTURES } from '@aepkit/envelope';
 import type { History } from '@aepkit/history';
 import { HubError } from '@aepkit/hub';

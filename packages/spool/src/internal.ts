@@ -1,0 +1,1 @@
+export { hasLines, hasLinesOrLosses } from './folder.js';
