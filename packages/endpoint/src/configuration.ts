@@ -4,6 +4,7 @@ import { access, constants } from 'node:fs/promises';
 import { createServer } from 'node:net';
 import { dirname } from 'node:path';
 
+import { Access, type AccessOptions } from '@aepkit/access';
 import {
   endpointSettings,
   type EndpointValues,
@@ -15,8 +16,6 @@ import {
   type Values,
 } from '@aepkit/config';
 import { variableName } from '@aepkit/config/internal';
-import type { Logger } from '@aepkit/plugin';
-import { SILENT_LOGGER } from '@aepkit/server/internal/wiring';
 
 import { callPlugin } from './call-plugin.js';
 import { checkFolder } from './check-folder.js';
@@ -25,13 +24,12 @@ import type { EndpointDefinition, EndpointOptions } from './definition.js';
 import { enabledPlugins, lockedSettings } from './disable-plugins.js';
 import {
   checkTokenSetting,
-  EndpointAccess,
   inTermsOfSettings,
   parseTokens,
   readTokenFile,
+  toAccessOptions,
 } from './endpoint-access.js';
 import { EndpointError, wrapErrors } from './errors.js';
-import { Watermarks } from './limits.js';
 import { loadPlugins } from './load-plugins.js';
 import { createOwner, type Owner } from './owner.js';
 import { loadTls, type TlsPair } from './tls.js';
@@ -114,22 +112,15 @@ function withPluginNames(sources: SettingSources): SettingSources {
 
 /** What validation read and built. Startup reuses it, so it runs with exactly what was checked. */
 export interface PreparedEndpoint {
-  /** The effective settings. This object is shared, and updated in place on reload. */
-  readonly values: AllValues;
   readonly tls: TlsPair | undefined;
   readonly tokenFile: TokenFile | undefined;
   readonly owner: Owner | undefined;
-  readonly watermarks: Watermarks;
-  readonly access: EndpointAccess;
+  readonly accessOptions: AccessOptions;
 }
 
 /** Runs all checks, without side effects. */
-export async function prepareEndpoint(
-  configuration: Configuration,
-  logger: Logger,
-): Promise<PreparedEndpoint> {
-  const { store, plugins } = configuration;
-  const values = { ...configuration.values };
+export async function prepareEndpoint(configuration: Configuration): Promise<PreparedEndpoint> {
+  const { store, plugins, values } = configuration;
   checkTokenSetting(configuration);
   const tls = await loadTls(values['tls-cert'], values['tls-key']);
 
@@ -138,16 +129,15 @@ export async function prepareEndpoint(
   const text = await readTokenFile(path, { mayBeMissing: values['token-file'] === undefined });
   const tokenFile = path === undefined ? undefined : await checkTokenFile(path, text, values);
   const owner = files.ownerToken === undefined ? undefined : createOwner(files.ownerToken);
-  const watermarks = new Watermarks(values, logger);
   const tokens = { tokens: parseTokens(text, values.token), areLost: tokenFile?.isLost === true };
-  const access = inTermsOfSettings(
-    () => new EndpointAccess(values, tokens, owner, { watermarks, logger }),
-  );
+  const accessOptions = toAccessOptions(values, tokens, owner);
+  // The constructor validates the options, which has to happen before the store is opened.
+  inTermsOfSettings(() => new Access(accessOptions));
 
-  for (const plugin of plugins) await checkValues(plugin, configuration.values);
+  for (const plugin of plugins) await checkValues(plugin, values);
   if (values.data !== undefined) await checkDataFolder(values.data);
   await store.check?.(values, plugins);
-  return { values, tls, tokenFile, owner, watermarks, access };
+  return { tls, tokenFile, owner, accessOptions };
 }
 
 function checkDataFolder(data: string): Promise<void> {
@@ -173,7 +163,7 @@ export async function checkValues(
  */
 export async function checkConfiguration(options: EndpointOptions): Promise<Configuration> {
   const configuration = await loadConfiguration(options);
-  const { owner } = await prepareEndpoint(configuration, SILENT_LOGGER);
+  const { owner } = await prepareEndpoint(configuration);
   if (owner !== undefined && configuration.values.data === undefined) {
     await checkOwnerFolder(owner.file);
   }

@@ -8,6 +8,7 @@ import { hubOptions } from '@aepkit/server/internal/wiring';
 import type { EndpointAccess } from './endpoint-access.js';
 import { describeStoreError } from './errors.js';
 import type { Watermarks } from './limits.js';
+import type { ReloadedValues } from './reloaded-settings.js';
 
 /** A resend has the same values, even if the original was redacted before it was stored. */
 const IDENTIFYING = ['type', 'session', 'seq'] as const;
@@ -18,9 +19,13 @@ const IDENTIFYING = ['type', 'session', 'seq'] as const;
  */
 const FAILURE_COOLDOWN_MS = 10_000;
 
+export type Phase = 'starting' | 'running' | 'stopping';
+
 export interface EndpointDeps {
-  /** The effective settings, updated in place on reload. */
+  /** The settings as they were at startup. */
   readonly values: EndpointValues;
+  /** Returns the current values of those that a reload can change. */
+  readonly reloaded: () => ReloadedValues;
   readonly access: EndpointAccess;
   readonly watermarks: Watermarks;
   readonly logger: Logger;
@@ -28,6 +33,7 @@ export interface EndpointDeps {
 
 export interface EndpointHubOptions extends EndpointDeps {
   readonly id: string;
+  readonly phase: () => Phase;
   /** Returns `capabilities.experimental`. */
   readonly experimental: () => JsonObject;
   readonly role: 'collector' | 'relay';
@@ -39,11 +45,8 @@ export interface EndpointHubOptions extends EndpointDeps {
 
 /** A hub that also enforces rate limits, and sheds Events when disk or memory runs low. */
 export class EndpointHub extends Hub {
-  state: 'starting' | 'running' | 'stopping' = 'starting';
   /** Events in batches that were rejected or could not be stored. */
   rejectedEvents = 0;
-  /** What plugins opened during setup, which the metrics exclude. */
-  pluginBaseline = { connections: 0, subscriptions: 0 };
   /** Called with each batch's commit latency. */
   onStored: ((seconds: number) => void) | undefined;
   /** Error responses by status. Common ones are seeded, so their series exist from the start. */
@@ -79,7 +82,8 @@ export class EndpointHub extends Hub {
 
   /** Why the endpoint isn't ready for Events, if it isn't. */
   get problem(): string | undefined {
-    if (this.state !== 'running') return `the endpoint is ${this.state}`;
+    const phase = this.#deps.phase();
+    if (phase !== 'running') return `the endpoint is ${phase}`;
     const hasFailed = performance.now() - this.#failedAt < FAILURE_COOLDOWN_MS;
     return (
       this.#deps.watermarks.problem ??
@@ -143,7 +147,7 @@ export class EndpointHub extends Hub {
     const { problem } = this.#deps.watermarks;
     // Upstream links retry on `overloaded`, so during shutdown they need `closing` to stop.
     if (problem !== undefined) {
-      throw new HubError(this.state === 'stopping' ? 'closing' : 'overloaded', problem);
+      throw new HubError(this.#deps.phase() === 'stopping' ? 'closing' : 'overloaded', problem);
     }
   }
 

@@ -14,6 +14,7 @@ import { freeBytes } from '@aepkit/utils/files';
 import { type RouteError } from '@aepkit/utils/http';
 
 import { httpError } from './http-statuses.js';
+import type { ReloadedValues } from './reloaded-settings.js';
 
 /** A bucket holds this many seconds' worth of the rate. */
 const BURST_SECONDS = 10;
@@ -103,8 +104,6 @@ function rateLimited(retryAfterSeconds: number): RouteError {
   );
 }
 
-type WatermarkValues = Pick<EndpointValues, 'max-memory-mb' | 'min-free-mb'>;
-
 /**
  * Watches disk and memory, so that the endpoint rejects Events before a write fails, the heap runs
  * out or the system kills the process. Senders keep rejected Events.
@@ -112,27 +111,28 @@ type WatermarkValues = Pick<EndpointValues, 'max-memory-mb' | 'min-free-mb'>;
 export class Watermarks {
   /** Why Events are being rejected. It omits figures, because `/readyz` is public. */
   problem: string | undefined;
-  /** The store's folder, once it's open, unless it has none. */
-  folder: string | undefined;
-  /** Free space on that folder's disk. */
+  /** Free space on the store's disk. */
   freeBytes: number | undefined;
   /** The process's memory use, excluding mapped files on Linux. */
   memoryBytes = 0;
-  readonly #values: WatermarkValues;
+  readonly #folder: string | undefined;
+  readonly #reloaded: () => ReloadedValues;
   readonly #logger: Logger;
   readonly #defaultMemoryBytes =
     MEMORY_SHARE * Math.min(totalmem(), process.constrainedMemory() || Infinity);
   #lastGcAt = -Infinity;
 
-  constructor(values: WatermarkValues, logger: Logger) {
-    this.#values = values;
+  /** @param folder the store's folder, if it has one */
+  constructor(folder: string | undefined, reloaded: () => ReloadedValues, logger: Logger) {
+    this.#folder = folder;
+    this.#reloaded = reloaded;
     this.#logger = logger;
   }
 
   /** Updates {@link Watermarks.problem}, and logs a change. Never rejects. */
   async measure(): Promise<void> {
-    const { 'min-free-mb': minFreeMb = 0 } = this.#values;
-    this.freeBytes = this.folder === undefined ? undefined : await freeBytes(this.folder);
+    const { 'min-free-mb': minFreeMb = 0 } = this.#reloaded();
+    this.freeBytes = this.#folder === undefined ? undefined : await freeBytes(this.#folder);
     let problem = await this.#findMemoryProblem();
     if ((this.freeBytes ?? Infinity) < minFreeMb * MB) {
       problem = 'the disk is almost full. Free some space, or lower min-free-mb';
@@ -164,7 +164,7 @@ export class Watermarks {
   async #checkMemory(): Promise<string | undefined> {
     // Reading `/proc` fails if no file descriptor is left.
     this.memoryBytes = await readMemoryBytes().catch(() => this.memoryBytes);
-    if (this.memoryBytes > (this.#values['max-memory-mb'] * MB || this.#defaultMemoryBytes)) {
+    if (this.memoryBytes > (this.#reloaded()['max-memory-mb'] * MB || this.#defaultMemoryBytes)) {
       return 'memory is almost used up. Raise max-memory-mb, or lower max-connections and queue-bytes';
     }
     return getHeapStatistics().used_heap_size > HEAP_SHARE * heapLimit()

@@ -1,3 +1,4 @@
+import type { HubStats } from '@aepkit/hub';
 import type { Metric } from '@aepkit/plugin';
 import { systemTimers, within } from '@aepkit/utils';
 import type { Histogram } from 'prom-client';
@@ -10,15 +11,23 @@ const LATENCY_BUCKETS_SECONDS = [0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0
 /** Prometheus's syntax for metric and label names. */
 const NAME = /^[a-z_]\w*$/i;
 
+type ConnectionCounts = Pick<HubStats, 'connections' | 'subscriptions'>;
+
 /** The metrics of an endpoint and its plugins. */
 export class Metrics {
   readonly #hub: EndpointHub;
   readonly #metrics: Metric[];
+  #excluded: ConnectionCounts = { connections: 0, subscriptions: 0 };
   #latency: Histogram | undefined;
 
   constructor(sources: HealthSources) {
     this.#hub = sources.hub;
-    this.#metrics = [...hubMetrics(sources), ...resourceMetrics(sources)];
+    this.#metrics = [...hubMetrics(sources, () => this.#excluded), ...resourceMetrics(sources)];
+  }
+
+  /** Leaves the connections and subscriptions that are open now out of all later readings. */
+  excludeOpenConnections(): void {
+    this.#excluded = this.#hub.stats();
   }
 
   add(metric: Metric): void {
@@ -69,7 +78,7 @@ export class Metrics {
 }
 
 /** Callers can't influence label values, so cardinality is bounded. */
-function hubMetrics(sources: HealthSources): Metric[] {
+function hubMetrics(sources: HealthSources, excluded: () => ConnectionCounts): Metric[] {
   const { hub } = sources;
   const readOutcomes = () => {
     // Only a cursor replays `late` Events, and nothing replays `unbuffered` ones.
@@ -120,12 +129,12 @@ function hubMetrics(sources: HealthSources): Metric[] {
     {
       name: 'aep_connections',
       help: 'Open streams and WebSockets.',
-      read: () => hub.stats().connections - hub.pluginBaseline.connections,
+      read: () => hub.stats().connections - excluded().connections,
     },
     {
       name: 'aep_subscriptions',
       help: 'Active consumer subscriptions.',
-      read: () => hub.stats().subscriptions - hub.pluginBaseline.subscriptions,
+      read: () => hub.stats().subscriptions - excluded().subscriptions,
     },
     {
       name: 'aep_queue_bytes',

@@ -10,7 +10,7 @@ import { checkTokenFile, type TokenFile } from './token-file.js';
 /** How long tokens outlive a missing or unreadable file, which may be in the middle of a save. */
 const GRACE_MS = 5000;
 
-export interface TokenReloadOptions extends Pick<EndpointDeps, 'values' | 'access' | 'logger'> {
+export interface TokenReloadOptions extends Omit<EndpointDeps, 'watermarks'> {
   /** The token file as read at startup. */
   readonly tokenFile: TokenFile | undefined;
   readonly recordTokens: (file: TokenFile) => Promise<void>;
@@ -22,13 +22,13 @@ export interface TokenReloadOptions extends Pick<EndpointDeps, 'values' | 'acces
  */
 export function createTokenReloader({
   values,
+  reloaded,
   access,
   logger,
   tokenFile,
   recordTokens,
 }: TokenReloadOptions): () => Promise<void> {
   let file = tokenFile;
-  // Copy the token for comparison, since a reload mutates `values`.
   let { token } = values;
   let hasFailed = false;
   let lastText = file?.text ?? '';
@@ -38,10 +38,10 @@ export function createTokenReloader({
     const text = await readTokenFile(file?.path, { mayBeMissing: file?.hasTokens !== true });
     lastText = text;
     unreadableSince = undefined;
-    if (!hasFailed && text === (file?.text ?? '') && values.token === token) return;
+    if (!hasFailed && text === (file?.text ?? '') && reloaded().token === token) return;
     const checked = file && (await checkTokenFile(file.path, text, values));
-    access.setTokens(parseTokens(text, values.token));
-    [file, token, hasFailed] = [checked, values.token, false];
+    access.setTokens(parseTokens(text, reloaded().token));
+    [file, token, hasFailed] = [checked, reloaded().token, false];
     logger.info({}, 'loaded the new tokens');
     if (file !== undefined) await recordTokens(file);
   }
@@ -60,7 +60,7 @@ export function createTokenReloader({
 
   async function revoke(): Promise<void> {
     const text = await readWhatIsLeft();
-    const names = access.retainTokens(parseValidTokens(text ?? '', values.token));
+    const names = access.retainTokens(parseValidTokens(text ?? '', reloaded().token));
     if (names.length === 0) return;
     logger.warn({ names }, 'revoked the tokens whose lines have changed or are gone');
     if (file !== undefined && text === undefined) {

@@ -9,7 +9,8 @@ import type { DestinationStream, Logger } from 'pino';
 
 import { type Configuration, loadConfiguration } from './configuration.js';
 import type { EndpointOptions } from './definition.js';
-import { type Endpoint, RELOADED_SETTINGS, startConfigured } from './start-endpoint.js';
+import { RELOADED_SETTINGS } from './reloaded-settings.js';
+import { type Endpoint, startConfigured } from './start-endpoint.js';
 import { formatForTerminal } from './terminal-log.js';
 
 /** The conventional exit code after Ctrl-C. */
