@@ -28,7 +28,7 @@ const REJECTED = 'a request was rejected';
 
 /* eslint-disable no-console -- nobody else would ever see these */
 /**
- * The logger of a server that was given none. It leaves out rejected requests, whose senders are told
+ * For a server that was given no logger. It leaves out rejected requests, whose senders are told
  * the reason. Failures, lost Events and faults in the setup would otherwise go unnoticed.
  */
 export const DEFAULT_LOGGER: Logger = {
