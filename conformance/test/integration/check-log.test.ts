@@ -90,7 +90,8 @@ async function expectCommonApi(
   await expect(append).rejects.toMatchObject({ code: 'closed' });
 }
 
-it('the log in files has the same options and errors as the others', async () => {
+it('the logs in memory and in files have the same options and errors', async () => {
+  await expectCommonApi((options) => Promise.resolve(memoryLog(options)));
   await using dir = await tempDir();
   await expectCommonApi((options) => openFileLog({ path: dir.file('log'), ...options }));
 });

@@ -52,6 +52,7 @@ export function openToyLog(engine) {
       for (const id of engine.claims.keys()) if (id.startsWith(replica)) engine.claims.delete(id);
       for (const router of engine.routers.values()) router.forget(replica);
     },
+    [Symbol.asyncDispose]: () => log.close(),
   };
   return log;
 }

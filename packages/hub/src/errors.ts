@@ -126,7 +126,7 @@ export type LogErrorCode =
   | 'closed';
 
 /** Thrown by every log. The hub includes its `advice` in the 503. */
-export class LogError<Code extends string = LogErrorCode> extends CodedError<Code> {
+export class LogError extends CodedError<LogErrorCode> {
   override readonly name: string = 'LogError';
   /**
    * The problem and its remedy, if we know one. Unlike `message`, it names no file, host or user,
@@ -135,7 +135,7 @@ export class LogError<Code extends string = LogErrorCode> extends CodedError<Cod
   readonly advice: string | undefined;
 
   constructor(
-    code: NoInfer<Code>,
+    code: LogErrorCode,
     message: string,
     options?: ErrorOptions & { readonly advice?: string | undefined },
   ) {

@@ -1,11 +1,20 @@
-import { loneSharing } from '@aepkit/testkit';
-import { expect, it } from 'vitest';
+import { buildWire, loneSharing } from '@aepkit/testkit';
+import { expect, expectTypeOf, it } from 'vitest';
 
-import { createHub, type EventLog, followLog, memoryLog } from '../src/index.js';
+import {
+  createHub,
+  type EventLog,
+  followLog,
+  LogError,
+  type LogErrorCode,
+  memoryLog,
+} from '../src/index.js';
 
 const logWith = (members: object): EventLog => ({ ...memoryLog(), ...members });
 
-it.each(Object.keys(memoryLog()))('a log without %s is refused by name', (name) => {
+const REQUIRED = Object.keys(memoryLog()).filter((name) => name !== 'close');
+
+it.each(REQUIRED)('a log without %s is refused by name', (name) => {
   const log = logWith({ [name]: undefined });
   expect(() => createHub({ events: log })).toThrow(`the log lacks ${name}.`);
   expect(() => followLog(log, 'test', () => undefined)).toThrow(`the log lacks ${name}.`);
@@ -32,4 +41,16 @@ it('a log may inherit its members, as an instance of a class does', () => {
 it('a log that is passed as `log` is refused, rather than replaced by memory', () => {
   // @ts-expect-error -- JavaScript has no compiler to catch this
   expect(() => createHub({ log: memoryLog() })).toThrow('pass the log as events');
+});
+
+it('closing a log in memory commits the pending appends', async () => {
+  const log = memoryLog();
+  void log.append([buildWire()]);
+  await log.close();
+  expect(log.offset()).toBe(1);
+});
+
+it("a caught LogError's code is checked by the compiler", () => {
+  const readCode = (error: unknown) => (error instanceof LogError ? error.code : undefined);
+  expectTypeOf(readCode).returns.toEqualTypeOf<LogErrorCode | undefined>();
 });

@@ -1,5 +1,5 @@
-import { LogError } from '@aepkit/hub/durable';
-import { errorMessage, ownString } from '@aepkit/utils';
+import { LogError, type LogErrorCode } from '@aepkit/hub/durable';
+import { CodedError, errorMessage, ownString } from '@aepkit/utils';
 
 /**
  * Why a {@link HistoryError} was thrown.
@@ -14,21 +14,22 @@ import { errorMessage, ownString } from '@aepkit/utils';
  * - `replay-evicted`: Events that a replay needs have been deleted.
  * - `closed`: the history has been closed.
  */
-export type HistoryErrorCode =
-  | 'locked'
-  | 'newer-schema'
-  | 'older-schema'
-  | 'not-a-history'
-  | 'migration-failed'
-  | 'corrupt'
-  | 'replaced'
-  | 'unavailable'
-  | 'replay-evicted'
-  | 'closed';
+export type HistoryErrorCode = LogErrorCode | 'not-a-history' | 'migration-failed' | 'replaced';
 
 /** Match on `code`. The `message` names the file and tells the user what to do. */
-export class HistoryError extends LogError<HistoryErrorCode> {
+export class HistoryError extends CodedError<HistoryErrorCode> {
   override readonly name: string = 'HistoryError';
+  /** As in a `LogError`, it names no file, so any client may see it. */
+  readonly advice: string | undefined;
+
+  constructor(
+    code: HistoryErrorCode,
+    message: string,
+    options?: ErrorOptions & { readonly advice?: string | undefined },
+  ) {
+    super(code, message, options);
+    this.advice = options?.advice;
+  }
 }
 
 /** An SQLite or file system failure that we have advice for. */
@@ -112,7 +113,7 @@ export function classifyError(error: unknown): Problem | undefined {
  */
 export function toHistoryError(error: unknown, path: string): HistoryError {
   if (error instanceof HistoryError) return error;
-  if (error instanceof LogError) return fromFailure(error as LogError<HistoryErrorCode>);
+  if (error instanceof LogError) return fromFailure(error);
   const text = errorMessage(error);
   const problem = classifyError(error);
   const advice = problem === undefined ? undefined : ADVICE[problem];

@@ -1,2 +1,2 @@
-export { mapHistoryError } from './errors.js';
+export { isHistoryFailure, mapHistoryError } from './errors.js';
 export { DATA_FOLDER, HISTORY, historyStore } from './store.js';

@@ -1,5 +1,5 @@
 import { type Derived, type HistoryReader, RECENT_MS } from '@aepkit/history';
-import { LogError } from '@aepkit/hub/durable';
+import { isHistoryFailure } from '@aepkit/history/storage';
 import type { AddRoute } from '@aepkit/model/api/server';
 import { backgroundTimers, within } from '@aepkit/utils';
 import { RouteError } from '@aepkit/utils/http';
@@ -54,7 +54,7 @@ async function catchUp(history: HistoryReader, part: Derived): Promise<true> {
     await history.caughtUp(part);
   } catch (error) {
     // Fall back to stale rows. On a full disk, the user needs the session list to delete some.
-    if (!(error instanceof LogError)) throw error;
+    if (!isHistoryFailure(error)) throw error;
   }
   return true;
 }

@@ -1,5 +1,5 @@
 import { type History } from '@aepkit/history';
-import { LogError } from '@aepkit/hub/durable';
+import { isHistoryFailure } from '@aepkit/history/storage';
 import { ROUTES } from '@aepkit/model/api';
 import type { AddRoute } from '@aepkit/model/api/server';
 import type { StateStore } from '@aepkit/plugin';
@@ -11,7 +11,7 @@ export function deletionRoutes(api: AddRoute, history: History, state: StateStor
       return await history.delete(body.sessionIds);
     } catch (error) {
       // Keep this message's advice, which `mapHistoryError` would replace with a generic one.
-      if (error instanceof LogError && error.code === 'unavailable') {
+      if (isHistoryFailure(error) && error.code === 'unavailable') {
         throw new RouteError(503, 'unavailable', error.message);
       }
       throw error;
