@@ -147,6 +147,7 @@ const MISTAKES: [call: (...given: never[]) => unknown, given: unknown[], advice:
   [createInbox, [{ accepts: 'control.pause', decide: noop }], 'a list'],
   [createServer, [3000], '{ token }'],
   [createServer, [{ onEvent: [] }], 'onEvent must be a function'],
+  [createServer, [{ log: console }], 'a logger as logger'],
   [createServer, [{ logger: noop }], 'like console'],
   [listen, [{ port: 0 }], 'takes a port'],
   [listen, [], 'such as 3000'],

@@ -20,7 +20,9 @@ import { placeAt, topology } from '../../hub/test/router/topology.js';
 /** An endpoint with a router, as an app connects them. */
 async function startRelay() {
   const { replicas, settle } = await topology.start({});
-  const place = placeAt(replicas.map((replica) => createHub({ ...replica, id: 'relay' })));
+  const place = placeAt(
+    replicas.map(({ log, ...rest }) => createHub({ ...rest, events: log, id: 'relay' })),
+  );
   let count = 0;
 
   const connect = (peer: Partial<PeerConnection>, seen: WireEvent[] = []) => {

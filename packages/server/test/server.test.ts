@@ -232,6 +232,21 @@ it('a client that keeps sending a bad message causes one warning a minute', asyn
   ]);
 });
 
+it('a log that keeps failing is reported once a minute, with its error', async () => {
+  vi.useFakeTimers({ toFake: ['performance'] });
+  onTestFinished(() => void vi.useRealTimers());
+  const logger = { warn: vi.fn(), error: vi.fn(), debug: vi.fn() };
+  const events = memoryLog();
+  const aep = create({ events, logger });
+  await events.close();
+  for (const elapsedMs of [0, 1, 1, 60_000]) {
+    vi.advanceTimersByTime(elapsedMs);
+    await post(aep, buildWire().json);
+  }
+  const report = [{ err: { code: 'closed' } }, 'cannot store Events'];
+  expect(logger.error.mock.calls).toMatchObject([report, report]);
+});
+
 it('a stream ends when its token is replaced', async () => {
   const aep = create({ token });
   const headers = { authorization: `Bearer ${token}` };
