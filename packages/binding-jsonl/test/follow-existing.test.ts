@@ -27,8 +27,8 @@ async function look(
   return { items, position: follower.position() };
 }
 
-describe('followJsonl with once', () => {
-  it('follower with once ends after the existing lines, and the next one continues there after rotations', async () => {
+describe('followJsonl with live: false', () => {
+  it('follower ends after the existing lines, and the next one continues there after rotations', async () => {
     await using dir = await tempDir();
     const path = dir.file('a.jsonl');
     const none = await look(path);

@@ -2,7 +2,7 @@ import { parseEvent } from '@aepkit/envelope';
 import { describe, expect, it } from 'vitest';
 
 import { httpTransport } from '../src/http.js';
-import type { Loss, FailedAttempt } from '../src/index.js';
+import type { FailedAttempt, Loss } from '../src/index.js';
 import { collect } from './support.js';
 
 type Answer = { status: number; body?: object; headers?: Record<string, string> } | Error;

@@ -6,11 +6,11 @@ import { describe, expect, it } from 'vitest';
 import {
   createEmitter,
   type EmitterOptions,
+  type FailedAttempt,
   type Loss,
   memoryTransport,
   type Transport,
   TransportError,
-  type FailedAttempt,
 } from '../src/index.js';
 import { collect } from './support.js';
 

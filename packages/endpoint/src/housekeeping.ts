@@ -62,8 +62,9 @@ export function createHousekeeping(options: HousekeepingOptions): () => Promise<
     await reload('tls', reloadTls);
     await watermarks.measure();
     // Log each problem once, however long it lasts.
-    for (const problem of problems)
+    for (const problem of problems) {
       if (!previousProblems.includes(problem)) logger.error({}, problem);
+    }
     previousProblems = problems;
     return previousProblems;
   });

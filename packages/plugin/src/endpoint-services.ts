@@ -1,4 +1,4 @@
-// Services that every endpoint provides. Only the monitor needs them, so they aren't part of `Host`.
+// Services that every endpoint provides. Only the monitor needs them, so they aren't in `Host`.
 import type { AccessErrorCode } from '@aepkit/access';
 import type { ConfigOrigin, Setting, SettingSources } from '@aepkit/config';
 import type { SettingChanges } from '@aepkit/config/internal';

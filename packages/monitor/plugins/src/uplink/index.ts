@@ -36,8 +36,9 @@ export const uplinkPlugin = definePlugin({
     const requests = (await remote?.readSentRequests(history, uplink)) ?? [];
     return {
       ready() {
-        if (remote !== undefined)
+        if (remote !== undefined) {
           decisions = new remote.RemoteDecisions(uplink, { id, hub, logger });
+        }
         decisions?.sent(requests);
         uploader = new UplinkUploader({
           settings: uplink,

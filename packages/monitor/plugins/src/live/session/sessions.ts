@@ -109,8 +109,9 @@ export class Sessions implements LiveSessions {
         }
       }
     } catch (error) {
-      if (!this.#isClosed)
+      if (!this.#isClosed) {
         this.#context.logger.error({ err: error }, 'cannot recover all sessions');
+      }
     }
     await Promise.all(recoveries);
   }
