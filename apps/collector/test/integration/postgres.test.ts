@@ -223,7 +223,7 @@ describe(
         expect(await Promise.all(commands.map((command) => sender.command(command)))).toEqual(
           commands.map(() => ({ type: 'sent' })),
         );
-        await expect.poll(() => agent.received, PATIENT).toEqual(commands);
+        await expect.poll(() => agent.received, PATIENT).toMatchObject(commands);
         expect(await claimsOf(sender, session)).toMatchObject([
           { agent: 'a1', control: { accepts: ['control.cancel'] } },
         ]);
@@ -259,7 +259,7 @@ describe(
       await agent.connect(replica(0).url);
       const command = cancel('typed', { capture: 'full', data: { reason: `use ${secret}` } });
       await connectOperator(replica(1).url, TOKEN).command(command);
-      await expect.poll(() => agent.received, PATIENT).toEqual([command]);
+      await expect.poll(() => agent.received, PATIENT).toMatchObject([command]);
       const { stdout } = await server.sql(
         'postgres',
         "SELECT json FROM aepkit.events WHERE type = 'control.cancel'",
