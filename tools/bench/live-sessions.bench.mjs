@@ -27,7 +27,7 @@ done();
 
 async function measure() {
   const home = createHome();
-  const env = { HOME: home, PATH: process.env.PATH };
+  const env = { HOME: home, USERPROFILE: home, PATH: process.env.PATH };
   for (const folder of ['sessions', 'projects/shop']) {
     mkdirSync(join(home, '.claude', folder), { recursive: true });
   }

@@ -32,7 +32,7 @@ const token = randomUUID();
 const collector = spawn(
   process.execPath,
   [join(import.meta.dirname, '../../apps/cli/bin/aep.js'), 'monitor', '--port', '0'],
-  { env: { HOME: home, AEP_TOKEN: token } },
+  { env: { HOME: home, USERPROFILE: home, AEP_TOKEN: token } },
 );
 process.once('SIGINT', () => process.exit(130));
 process.once('exit', () => {

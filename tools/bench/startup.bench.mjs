@@ -7,11 +7,13 @@ import { dirname, join } from 'node:path';
 
 import { createHookProof, hookKeyFile, PROOF_HEADER } from '@aepkit/agents/hook-client/protocol';
 import { median, openBench, size } from '@aepkit/bench-kit';
+import { useThrowawayHome } from '@aepkit/testkit/home';
 
 const ROUNDS = size(25, 1);
 const AEP = join(import.meta.dirname, '../../apps/cli/bin/aep.js');
 
 const { row, done } = openBench('startup');
+process.once('exit', useThrowawayHome());
 const folder = mkdtempSync(join(tmpdir(), 'aepkit-bench-'));
 writeFileSync(join(folder, 'empty.mjs'), '');
 // A collector that answers immediately, so that the time does not include waiting for it.

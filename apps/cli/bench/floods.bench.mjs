@@ -12,18 +12,17 @@ import { ownerTokenFile, readOwnerToken } from '@aepkit/access/internal/owner-to
 import { loadAgent } from '@aepkit/agents';
 import { median, openBench, size } from '@aepkit/bench-kit';
 import { buildWire, launchNode } from '@aepkit/testkit';
+import { useThrowawayHome } from '@aepkit/testkit/home';
 
 const { row, done } = openBench('floods');
 const CALLS = size(30_000, 10);
 const DAY_MS = 86_400_000;
 const folder = mkdtempSync(join(tmpdir(), 'aepkit-bench-'));
+process.once('exit', useThrowawayHome());
 
 const script = fileURLToPath(new URL('../test/fixtures/run-monitor.mjs', import.meta.url));
 const flags = { port: '0', data: folder, spool: 'off', capture: 'redacted' };
-const collector = launchNode(script, {
-  args: [JSON.stringify(flags)],
-  env: { PATH: process.env.PATH, HOME: folder },
-});
+const collector = launchNode(script, { args: [JSON.stringify(flags)] });
 const [, url] = await collector.output(/ready at (http:\S+:\d+)/);
 const { token } = await readOwnerToken(ownerTokenFile(folder));
 

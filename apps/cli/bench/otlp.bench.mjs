@@ -9,23 +9,14 @@ import { fileURLToPath } from 'node:url';
 
 import { openBench, size } from '@aepkit/bench-kit';
 import { buildWire, launchNode } from '@aepkit/testkit';
+import { useThrowawayHome } from '@aepkit/testkit/home';
 
 const { row, done } = openBench('otlp');
 const SESSIONS = 20;
 /** Each request has one turn of 100 Events. */
 const TURNS = size(1000, 2);
 const folder = mkdtempSync(join(tmpdir(), 'aepkit-bench-'));
-
-// The collector must not read your own settings.
-for (const name of Object.keys(process.env)) {
-  if (/^(?:AEP|XDG)_/.test(name)) Reflect.deleteProperty(process.env, name);
-}
-Object.assign(process.env, {
-  HOME: folder,
-  USERPROFILE: folder,
-  APPDATA: folder,
-  LOCALAPPDATA: folder,
-});
+process.once('exit', useThrowawayHome());
 
 async function start(name, flags) {
   const script = fileURLToPath(new URL('../test/fixtures/run-monitor.mjs', import.meta.url));

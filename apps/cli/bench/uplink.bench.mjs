@@ -14,6 +14,7 @@ import { createId } from '@aepkit/envelope';
 import { openData } from '@aepkit/history/storage/maintenance';
 import { gate } from '@aepkit/taxonomy';
 import { buildWire, launchNode } from '@aepkit/testkit';
+import { useThrowawayHome } from '@aepkit/testkit/home';
 
 import { UplinkUploader } from '../../../packages/monitor/plugins/dist/uplink/uploader.js';
 
@@ -27,17 +28,7 @@ const DAY_EVENTS = size(1500, 2);
 /** An uplink tries again forever. The benchmark fails after this many milliseconds. */
 const RETURN_MS = size(3_600_000, 60_000);
 const folder = mkdtempSync(join(tmpdir(), 'aepkit-bench-'));
-
-// The collectors must not read your own settings, such as the uplink to your team.
-for (const name of Object.keys(process.env)) {
-  if (/^(?:AEP|XDG)_/.test(name)) Reflect.deleteProperty(process.env, name);
-}
-Object.assign(process.env, {
-  HOME: folder,
-  USERPROFILE: folder,
-  APPDATA: folder,
-  LOCALAPPDATA: folder,
-});
+process.once('exit', useThrowawayHome());
 
 async function start(name, flags = {}) {
   const script = fileURLToPath(new URL('../test/fixtures/run-monitor.mjs', import.meta.url));

@@ -1,3 +1,5 @@
+import '@aepkit/testkit/home-guard';
+
 import { Argument, Command } from '@commander-js/extra-typings';
 import { expect, it, vi } from 'vitest';
 

@@ -1,3 +1,5 @@
+import '@aepkit/testkit/home-guard';
+
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

@@ -1,3 +1,5 @@
+import '@aepkit/testkit/home-guard';
+
 import type { Backend } from '@aepkit/binding';
 import { LIMITS } from '@aepkit/binding/internal';
 import { definePlugin } from '@aepkit/plugin';

@@ -1,3 +1,5 @@
+import '@aepkit/testkit/home-guard';
+
 import { definePlugin } from '@aepkit/plugin';
 import { SILENT_LOGGER } from '@aepkit/server/internal/wiring';
 import { expect, it, onTestFinished, vi } from 'vitest';

@@ -1,3 +1,5 @@
+import '@aepkit/testkit/home-guard';
+
 import { generateKeyPairSync, randomBytes } from 'node:crypto';
 
 import { describeQuic, reserveUdpPort, udpProxy } from '@aepkit/testkit/quic';

@@ -71,7 +71,8 @@ function imitateContainer(memoryMb) {
  * in a container of that size, except that nothing kills it for using more.
  */
 export async function startProgram(role, variables = {}, { memoryMb } = {}) {
-  const env = { HOME: variables.HOME ?? createHome(), PATH: process.env.PATH, ...variables };
+  const home = variables.HOME ?? createHome();
+  const env = { HOME: home, USERPROFILE: home, PATH: process.env.PATH, ...variables };
   const data = join(env.HOME, '.local/share/aepkit');
   const flags = memoryMb === undefined ? [] : imitateContainer(memoryMb);
   const child = spawn(process.execPath, [...flags, '--import', METER, AEP, role, '--port', '0'], {

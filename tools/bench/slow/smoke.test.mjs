@@ -1,3 +1,5 @@
+import '@aepkit/testkit/home-guard';
+
 import { execFile } from 'node:child_process';
 import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';

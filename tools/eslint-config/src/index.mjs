@@ -10,6 +10,7 @@ import tseslint from 'typescript-eslint';
 
 import { agentRule } from './agent-rule.mjs';
 import { cycleRule, folderCycleRule } from './cycle-rule.mjs';
+import { homeRule } from './home-rule.mjs';
 import { inputsRule } from './inputs-rule.mjs';
 import { internalRule, markdownImports } from './internal-rule.mjs';
 import { layerRule } from './layer-rule.mjs';
@@ -86,6 +87,7 @@ export const config = defineConfig(
       aepkit: {
         rules: {
           'declared-inputs': inputsRule,
+          'guarded-home': homeRule,
           layers: layerRule,
           'no-agent-names': agentRule,
           'no-cycles': cycleRule,
@@ -254,6 +256,12 @@ export const config = defineConfig(
     // turbo only runs the quick tests.
     ignores: ['**/test/integration/**', 'tools/network/**'],
     rules: { 'aepkit/declared-inputs': 'error' },
+  },
+  {
+    files: ['**/*.test.{mjs,ts}'],
+    // The first only quotes such code. The testkit depends on the second, which has no settings.
+    ignores: ['tools/eslint-config/**', 'packages/utils/**'],
+    rules: { 'aepkit/guarded-home': 'error' },
   },
   {
     files: SCRIPTS,

@@ -1,3 +1,5 @@
+import '@aepkit/testkit/home-guard';
+
 import semver from 'semver';
 import { describe, expect, inject, it } from 'vitest';
 

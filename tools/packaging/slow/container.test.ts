@@ -3,6 +3,7 @@ import { cpSync, mkdirSync, readFileSync, rmSync } from 'node:fs';
 import { basename, delimiter, join } from 'node:path';
 
 import { buildWire, launch, tempDir } from '@aepkit/testkit';
+import { REAL_HOME_ENV } from '@aepkit/testkit/home';
 import { needs } from '@aepkit/testkit/system';
 import { expect, it, onTestFinished } from 'vitest';
 
@@ -50,7 +51,7 @@ it.each([
     mkdirSync(dir.file('usr/local/bin'), { recursive: true });
 
     const [builder] = /(?<=--from=)\S+/.exec(read(stage, 'COPY').join()) ?? [];
-    const buildEnv = { TURBO_CACHE_DIR: join(ROOT, '.turbo/cache'), ...process.env };
+    const buildEnv = { TURBO_CACHE_DIR: join(ROOT, '.turbo/cache'), ...REAL_HOME_ENV };
     for (const step of [...read(builder, 'RUN'), ...read(stage, 'RUN')]) {
       // Only the image has the user "node".
       const line = relocate(step).replace('-o node -g node', '');

@@ -1,3 +1,5 @@
+import '@aepkit/testkit/home-guard';
+
 import { execFileSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import { isBuiltin } from 'node:module';

@@ -1,3 +1,5 @@
+import '@aepkit/testkit/home-guard';
+
 import { mkdirSync, mkdtempSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 

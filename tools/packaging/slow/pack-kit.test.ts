@@ -3,6 +3,7 @@ import { mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node
 import { join } from 'node:path';
 
 import { launch, tempDir } from '@aepkit/testkit';
+import { REAL_HOME_ENV } from '@aepkit/testkit/home';
 import { needs } from '@aepkit/testkit/system';
 import { expect, inject, it, onTestFinished } from 'vitest';
 
@@ -14,7 +15,7 @@ const SCRIPT = join(ROOT, 'tools/scripts/pack-kit.mjs');
 const PAGE = readFileSync(join(ROOT, 'docs/kit/first-steps.md'), 'utf8');
 /** Our own scripts set these. Offline, `npm ci` may not know the release that was just locked. */
 const USER_ENV = {
-  ...process.env,
+  ...REAL_HOME_ENV,
   npm_config_prefer_offline: undefined,
   npm_config_loglevel: undefined,
 };
@@ -36,7 +37,7 @@ it.each([
     const names = /pack:kit (.*)/.exec(PAGE)![1]!.split(' ');
     const printed = await succeed(node, [SCRIPT, ...names], {
       cwd: ROOT,
-      env: { ...process.env, INIT_CWD: before },
+      env: { ...REAL_HOME_ENV, INIT_CWD: before },
     });
     await shell(
       printed.split('\n').find((line) => line.includes(install))!,

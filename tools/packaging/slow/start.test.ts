@@ -7,6 +7,7 @@ import { hasQuic } from '@aepkit/testkit/quic';
 import { needs } from '@aepkit/testkit/system';
 import { expect, it } from 'vitest';
 
+import { pnpm } from '../src/pnpm.js';
 import { ROOT } from '../src/workspace.js';
 
 const NOT_IN_A_CLONE = new Set(['.git', '.turbo', 'dist', 'node_modules', 'wasm']);
@@ -30,6 +31,7 @@ it(
     });
     writeFileSync(dir.file('greeter.mjs'), PLUGIN);
 
+    const store = (await pnpm(['store', 'path'], { cwd: ROOT })).trim();
     const cache = { XDG_CACHE_HOME: dir.file('cache') };
 
     async function start(...more: string[]): Promise<string> {
@@ -39,7 +41,7 @@ it(
         cwd: clone,
         env: {
           BROWSER: 'none',
-          XDG_CONFIG_HOME: dir.file('config'),
+          pnpm_config_store_dir: store,
           ...(more.length > 0 && cache),
         },
       });

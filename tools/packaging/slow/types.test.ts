@@ -1,3 +1,5 @@
+import '@aepkit/testkit/home-guard';
+
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 

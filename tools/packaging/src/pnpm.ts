@@ -1,12 +1,17 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
+import { REAL_HOME_ENV } from '@aepkit/testkit/home';
+
 import { command, type CommandOptions, retry, succeed } from './command.js';
 import { readManifest, ROOT } from './workspace.js';
 
 /** Runs the `pnpm` that started the tests, or a new one if vitest was started directly. */
-export async function pnpm(args: readonly string[], options: CommandOptions): Promise<string> {
-  const found = await command('pnpm', ['--version'], { cwd: ROOT }).catch(() => undefined);
+export async function pnpm(args: readonly string[], where: CommandOptions): Promise<string> {
+  const options = { env: REAL_HOME_ENV, ...where };
+  const found = await command('pnpm', ['--version'], { ...options, cwd: ROOT }).catch(
+    () => undefined,
+  );
   if (found?.code === 0) return succeed('pnpm', args, options);
 
   const { packageManager = 'pnpm' } = readManifest(ROOT);

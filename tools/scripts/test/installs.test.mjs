@@ -1,4 +1,6 @@
 // The rules that keep our packages independent.
+import '@aepkit/testkit/home-guard';
+
 import { globSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 

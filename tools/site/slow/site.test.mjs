@@ -5,6 +5,8 @@ import { eventSchema } from '@aepkit/envelope';
 import { payloadSchemas } from '@aepkit/taxonomy';
 import { tempDir } from '@aepkit/testkit';
 import { hasChromium, launchBrowser, NO_CHROMIUM } from '@aepkit/testkit/browser';
+import { borrowEnv } from '@aepkit/testkit/commands';
+import { REAL_HOME_ENV } from '@aepkit/testkit/home';
 import { skipUnless } from '@aepkit/testkit/system';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 
@@ -19,6 +21,8 @@ const read = (pattern) => readFileSync(globSync(folder.file(pattern))[0], 'utf8'
 let problems;
 beforeAll(async () => {
   const repository = 'https://github.com/example/aepkit';
+  // The build installs VitePress.
+  using _env = borrowEnv(REAL_HOME_ENV);
   problems = await buildSite(folder.path, { url: new URL(server.url), repository });
 }, 900_000);
 

@@ -1,4 +1,6 @@
 // Entry `@aepkit/testkit/commands`: helpers for tests of the `aep` command.
+import './home-guard.js';
+
 import { once } from 'node:events';
 import { mkdir, readdir, readFile, writeFile } from 'node:fs/promises';
 import { type AddressInfo, createServer, type Socket } from 'node:net';

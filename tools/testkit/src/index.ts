@@ -1,3 +1,5 @@
+import './home-guard.js';
+
 export { ENDPOINT_REQUESTS, ENDPOINT_VARYING } from './endpoint-requests.js';
 export { buildEvent, buildSession, buildWire } from './events.js';
 export { withoutHanging } from './growth.js';

@@ -1,6 +1,5 @@
 import { existsSync } from 'node:fs';
 import { readdir, rm, utimes } from 'node:fs/promises';
-import { homedir } from 'node:os';
 
 import { stopCollector } from '@aepkit/history/storage/running-collector';
 import { tempDir } from '@aepkit/testkit';
@@ -56,7 +55,3 @@ it(
     expect(await readdir(home.file('documents'))).toEqual(['thesis.txt']);
   },
 );
-
-it('tests do not run in the home folder of the developer', () => {
-  expect(homedir()).toMatch(/[\\/]home-\w{6}$/);
-});

@@ -1,3 +1,5 @@
+import '@aepkit/testkit/home-guard';
+
 import { createSecret, tokenLine } from '@aepkit/access/internal';
 import { variableName } from '@aepkit/config/internal';
 import { collectSettings } from '@aepkit/endpoint/internal';

@@ -1,3 +1,5 @@
+import '@aepkit/testkit/home-guard';
+
 import { memoryLog } from '@aepkit/hub';
 import { expect, it } from 'vitest';
 

@@ -1,3 +1,5 @@
+import '@aepkit/testkit/home-guard';
+
 import { readFileSync } from 'node:fs';
 
 import { expect, it } from 'vitest';

@@ -1,3 +1,5 @@
+import '@aepkit/testkit/home-guard';
+
 import type { Capture, JsonObject, JsonValue } from '@aepkit/envelope';
 import { buildActivity, type Edit, findFileDiffs } from '@aepkit/model/activity';
 import { describe, expect, it } from 'vitest';

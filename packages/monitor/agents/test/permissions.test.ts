@@ -1,3 +1,5 @@
+import '@aepkit/testkit/home-guard';
+
 import { existsSync } from 'node:fs';
 import { mkdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { homedir } from 'node:os';

@@ -1,4 +1,6 @@
 // What a person gets to see of a call that waits, for each agent that can be answered.
+import '@aepkit/testkit/home-guard';
+
 import type { AdapterOptions, HookRecord } from '@aepkit/adapters/kit';
 import { MAY_HAVE_WARNING } from '@aepkit/model/preview';
 import { createRedactor } from '@aepkit/redaction';

@@ -13,6 +13,7 @@ import { ownerTokenFile } from '@aepkit/history/storage/data-folder';
 import { pageAddress } from '@aepkit/monitor-plugins/core';
 import { startMonitor } from '@aepkit/monitor-plugins/monitor';
 import { hasChromium, launchBrowser } from '@aepkit/testkit/browser';
+import { useThrowawayHome } from '@aepkit/testkit/home';
 
 import { consoleFolder } from '../dist/files.js';
 
@@ -43,6 +44,7 @@ if (!hasChromium) {
   process.exit(0);
 }
 
+process.once('exit', useThrowawayHome());
 const [kept] = args;
 const isEmpty = kept === undefined || !existsSync(kept);
 const data = kept ?? mkdtempSync(join(tmpdir(), 'aepkit-page-'));

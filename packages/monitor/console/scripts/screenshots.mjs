@@ -4,7 +4,7 @@
 //
 // Run it after a build. For the pictures in docs/images, run `npm run pictures` instead.
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { homedir, tmpdir } from 'node:os';
 import { join } from 'node:path';
 
 import { proveOwner } from '@aepkit/access/internal/owner-token';
@@ -14,6 +14,7 @@ import { createClient } from '@aepkit/model/api/client';
 import { pageAddress } from '@aepkit/monitor-plugins/core';
 import { startMonitor } from '@aepkit/monitor-plugins/monitor';
 import { launchBrowser } from '@aepkit/testkit/browser';
+import { useThrowawayHome } from '@aepkit/testkit/home';
 
 import { consoleFolder } from '../dist/files.js';
 import { assumeConnected } from '../test/browser/support/page.ts';
@@ -29,12 +30,9 @@ if (folder === undefined) throw new Error('Name a folder for the pictures');
 
 const data = mkdtempSync(join(tmpdir(), 'aepkit-'));
 // Settings must show made-up agents, not those of this machine.
-for (const name of Object.keys(process.env)) {
-  if (/^(?:AEP|XDG|CLAUDE|CODEX|GEMINI)_/.test(name)) Reflect.deleteProperty(process.env, name);
-}
+process.once('exit', useThrowawayHome());
 const browser = await launchBrowser();
-process.env.HOME = data;
-for (const agent of ['.claude', '.codex', '.gemini']) mkdirSync(join(data, agent));
+for (const agent of ['.claude', '.codex', '.gemini']) mkdirSync(join(homedir(), agent));
 // No agent runs a hook here, so `hookCommand` and `main` are stand-ins.
 const program = {
   sources: { userConfig: join(data, 'config.toml') },

@@ -1,4 +1,6 @@
 // Runs the README's recipes as they're printed, with the real libraries.
+import '@aepkit/testkit/home-guard';
+
 import { execFile } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { promisify } from 'node:util';

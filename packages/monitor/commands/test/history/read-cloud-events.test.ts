@@ -1,3 +1,5 @@
+import '@aepkit/testkit/home-guard';
+
 import { Readable } from 'node:stream';
 
 import { expect, it, vi } from 'vitest';

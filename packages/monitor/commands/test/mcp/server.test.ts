@@ -1,3 +1,5 @@
+import '@aepkit/testkit/home-guard';
+
 import { InMemoryTransport } from '@modelcontextprotocol/server';
 import { expect, it, onTestFinished } from 'vitest';
 

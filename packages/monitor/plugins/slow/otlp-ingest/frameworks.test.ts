@@ -1,10 +1,10 @@
 // The frameworks take 300 MB, so they are installed for this test and not in the workspace.
 import { execFile } from 'node:child_process';
 import { cp } from 'node:fs/promises';
-import { userInfo } from 'node:os';
 import { promisify } from 'node:util';
 
 import { launchNode, type TempDir, tempDir } from '@aepkit/testkit';
+import { REAL_HOME_ENV } from '@aepkit/testkit/home';
 import { beforeAll, expect, it } from 'vitest';
 
 import { startIngest, summarize } from '../../test/otlp-ingest/support.js';
@@ -33,8 +33,7 @@ beforeAll(async () => {
   const flags = ['--ignore-scripts', '--legacy-peer-deps', '--no-audit', '--prefer-offline'];
   await promisify(execFile)('npm', ['install', '--prefix', '.', ...flags, ...PACKAGES], {
     cwd: dir.path,
-    // Tests have an empty home folder, but npm needs its settings and cache.
-    env: { ...process.env, HOME: userInfo().homedir },
+    env: REAL_HOME_ENV,
     shell: process.platform === 'win32',
   });
   return dir.remove;

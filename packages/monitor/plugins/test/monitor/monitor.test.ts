@@ -1,3 +1,5 @@
+import '@aepkit/testkit/home-guard';
+
 import { PROTOCOLS } from '@aepkit/endpoint/plugins';
 import { expect, it } from 'vitest';
 

@@ -1,3 +1,5 @@
+import '@aepkit/testkit/home-guard';
+
 import type { History } from '@aepkit/history';
 import { CONFIRM_WITHIN_MS } from '@aepkit/model/activity';
 import { RouteError } from '@aepkit/plugin';

@@ -1,3 +1,5 @@
+import '@aepkit/testkit/home-guard';
+
 import { afterEach, expect, it, vi } from 'vitest';
 
 import { post } from '../../src/notify/channel.js';

@@ -1,3 +1,5 @@
+import '@aepkit/testkit/home-guard';
+
 import { resolveSettings } from '@aepkit/config';
 import { afterEach, expect, it, vi } from 'vitest';
 

@@ -1,3 +1,5 @@
+import '@aepkit/testkit/home-guard';
+
 import { expect, it, vi } from 'vitest';
 
 import { checkTopicReaders } from '../../src/notify/check-topic.js';

@@ -1,3 +1,5 @@
+import '@aepkit/testkit/home-guard';
+
 import { endpointSettings, resolveSettings } from '@aepkit/config';
 import { expect, it } from 'vitest';
 

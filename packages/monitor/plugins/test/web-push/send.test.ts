@@ -1,3 +1,5 @@
+import '@aepkit/testkit/home-guard';
+
 import { startPushService } from '@aepkit/testkit/phone';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { generateVAPIDKeys } from 'web-push';

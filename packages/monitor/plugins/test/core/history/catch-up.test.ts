@@ -1,3 +1,5 @@
+import '@aepkit/testkit/home-guard';
+
 import { HistoryError, type HistoryReader } from '@aepkit/history';
 import { ROUTES } from '@aepkit/model/api';
 import { expect, it } from 'vitest';

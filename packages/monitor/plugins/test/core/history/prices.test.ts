@@ -1,3 +1,5 @@
+import '@aepkit/testkit/home-guard';
+
 import { calcPrice } from '@pydantic/genai-prices';
 import fc from 'fast-check';
 import { expect, it } from 'vitest';

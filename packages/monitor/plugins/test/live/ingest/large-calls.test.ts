@@ -1,3 +1,5 @@
+import '@aepkit/testkit/home-guard';
+
 import { adapter as definition } from '@aepkit/adapters/claude-code';
 import { captureOptions } from '@aepkit/agents/hook-client/protocol';
 import { SessionSecrets } from '@aepkit/redaction';

@@ -1,3 +1,5 @@
+import '@aepkit/testkit/home-guard';
+
 import { uptime } from 'node:os';
 
 import type { SessionSummary } from '@aepkit/history';

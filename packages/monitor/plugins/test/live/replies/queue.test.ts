@@ -1,3 +1,5 @@
+import '@aepkit/testkit/home-guard';
+
 import { fakeClock } from '@aepkit/testkit/fake-clock';
 import { expect, it, onTestFinished } from 'vitest';
 

@@ -1,3 +1,5 @@
+import '@aepkit/testkit/home-guard';
+
 import { AdapterError, type HookAdapter, type TranscriptStep } from '@aepkit/adapters/kit';
 import { expect, it, vi } from 'vitest';
 

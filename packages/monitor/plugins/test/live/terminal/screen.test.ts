@@ -1,3 +1,5 @@
+import '@aepkit/testkit/home-guard';
+
 import { loadAgent } from '@aepkit/agents';
 import { expect, it } from 'vitest';
 
