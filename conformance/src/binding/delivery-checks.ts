@@ -19,8 +19,9 @@ function createFragileEvent(trial: BindingTrial): WireEvent {
 }
 
 /** Tampers with an Event's JSON, which clients don't revalidate. */
-function tamper({ event, json }: WireEvent, from: string, to: string): WireEvent {
-  return { event, json: json.replace(from, to) };
+function tamper({ json }: WireEvent, from: string, to: string): WireEvent {
+  const text = json.replace(from, to);
+  return { event: JSON.parse(text) as WireEvent['event'], json: text };
 }
 
 export const SEND_CHECKS: readonly BindingCheck[] = [

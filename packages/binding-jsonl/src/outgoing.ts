@@ -19,7 +19,7 @@ export function outgoingLines(events: unknown, maxLineBytes: number): OutgoingLi
 /** A line contains exactly one Event and ends in its only line feed (AEP-0003 §3.1). */
 function outgoingLine(wire: WireEvent, maxLineBytes: number): OutgoingLine {
   const { json } = wire;
-  if (json === '' || json.includes('\n') || json.includes('\r')) {
+  if (json.includes('\n') || json.includes('\r')) {
     throw new JsonlWriteError('not-one-line', 'the JSON text of the Event must be one line');
   }
   const jsonBytes = Buffer.byteLength(json);

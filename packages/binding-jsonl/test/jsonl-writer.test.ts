@@ -108,11 +108,12 @@ describe('JsonlWriter', () => {
   it('writer writes nothing if one Event of a call is invalid', async () => {
     await withWriter({}, async ({ writer, path }) => {
       const invalid: unknown = { aep: '0.1' };
+      const { event, json } = buildWire();
       expect(await failureOf(writer.append([buildWire(), invalid as AepEvent]))).toMatchObject({
         name: 'EnvelopeError',
       });
       expect(
-        await failureOf(writer.append([buildWire(), { ...buildWire(), json: '{}\n{}' }])),
+        await failureOf(writer.append([buildWire(), { event, json: `\n${json}` }])),
       ).toMatchObject({ code: 'not-one-line' });
       expect(existsSync(path)).toBe(false);
     });

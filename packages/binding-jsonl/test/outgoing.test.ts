@@ -17,8 +17,10 @@ describe('outgoingLines', () => {
   });
 
   it('outgoingLines never creates blank or additional lines [B-012]', () => {
-    for (const json of ['', '{\n}', '{}\r', '{}\n']) {
-      expect(() => outgoingLines({ ...buildWire(), json }, 1_000)).toThrow(
+    const { event, json: line } = buildWire();
+    expect(() => outgoingLines({ event, json: '' }, 1_000)).toThrow(TypeError);
+    for (const json of [JSON.stringify(event, null, 1), `${line}\r`, `${line}\n`]) {
+      expect(() => outgoingLines({ event, json }, 1_000)).toThrow(
         expect.objectContaining({
           name: 'JsonlWriteError',
           code: 'not-one-line',

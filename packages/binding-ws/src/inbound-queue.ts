@@ -1,5 +1,6 @@
 import { type Connection, RouteError } from '@aepkit/binding';
 import { type EventItem, isCommand } from '@aepkit/envelope';
+import { batchFor } from '@aepkit/envelope/internal';
 import { after, backgroundTimers, jsonWeight } from '@aepkit/utils';
 
 import { Backlog, type InboundMessage, MESSAGE_OVERHEAD_BYTES } from './backlog.js';
@@ -193,7 +194,9 @@ export class InboundQueue {
   async #offer(batch: Batch): Promise<void> {
     this.#offeredBatch = batch;
     try {
-      await this.#host.connection.ingest(batch.events, () => this.#continueAfter(batch));
+      const { connection } = this.#host;
+      const events = batchFor(connection, 'ingest', batch.events);
+      await connection.ingest(events, () => this.#continueAfter(batch));
       this.#settle(batch);
     } catch (error) {
       if (!this.#isStopped) this.#handleRejection(batch, error);

@@ -4,12 +4,13 @@ import type {
   Capture,
   EventFilter,
   EventInput,
+  ExhaustedItem,
   Position,
   StreamItem,
   WireEvent,
   WithheldItem,
 } from '@aepkit/envelope';
-import { parseJson, toEventItem, toWireEvent } from '@aepkit/envelope/internal';
+import { parseJson, toWireEvent } from '@aepkit/envelope/internal';
 import {
   abortable,
   backgroundTimers,
@@ -171,11 +172,7 @@ async function deliver(
       const next = await abortable(Promise.resolve(iterator.next()), signal);
       if (next === undefined || signal.aborted) return undefined;
       if (next.done === true) return 'replay-complete';
-      const item = toItem(next.value);
-      if (item.type === 'withheld') continue;
-      if (item.type === 'exhausted') sink.exhausted(item, id);
-      // Only `write` says whether the sink is full, so assume that it is after a gap marker.
-      const hasRoom = item.type === 'event' && sink.write(batchOf(item));
+      const hasRoom = write(next.value, sink, id);
       if (!hasRoom && !(await drainsInTime(sink, signal))) return 'slow-consumer';
       if (count % ITEMS_PER_TURN === 0) await delay(systemTimers, 0, signal);
     }
@@ -184,20 +181,23 @@ async function deliver(
   }
 }
 
+/** Returns whether the sink has room for more. */
+function write(item: SourceItem, sink: Sink, id: string): boolean {
+  // The size was limited when the Event was accepted.
+  if (!isNotice(item)) return sink.write(batchOf(toWireEvent(item, { maxBytes: Infinity })));
+  if (item.type === 'withheld') return true;
+  sink.exhausted(item, id);
+  // Only `sink.write` says whether it's full, so assume that it is after a gap marker.
+  return false;
+}
+
 async function drainsInTime(sink: Sink, signal: AbortSignal): Promise<boolean> {
   const drained = sink.drained().then(() => true);
   return (await within(backgroundTimers, STALL_MS, drained, signal)) ?? false;
 }
 
-function toItem(item: SourceItem): StreamItem | WithheldItem {
-  // This goes by `type` alone, because reading `event` would parse a replayed Event.
-  if (isItem(item)) return item;
-  // The size was limited when the Event was accepted.
-  return toEventItem(toWireEvent(item, { maxBytes: Infinity }));
-}
-
 /** An Event can't be mistaken for one, because its `type` always has a dot. */
-function isItem(item: SourceItem): item is StreamItem | WithheldItem {
+function isNotice(item: SourceItem): item is ExhaustedItem | WithheldItem {
   const type = own(item, 'type');
-  return type === 'event' || type === 'exhausted' || type === 'withheld';
+  return type === 'exhausted' || type === 'withheld';
 }

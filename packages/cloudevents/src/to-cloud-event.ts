@@ -1,4 +1,5 @@
-import type { AepEvent, WireEvent } from '@aepkit/envelope';
+import type { AepEvent, OutgoingEvent } from '@aepkit/envelope';
+import { toWireEvent } from '@aepkit/envelope/internal';
 
 import {
   COPIED,
@@ -22,8 +23,12 @@ const MAX_INTEGER = 2 ** 31 - 1;
  *
  * It doesn't remove content, so before you forward an Event, lower it with `gate` from
  * `@aepkit/taxonomy`.
+ *
+ * @throws EnvelopeError if the Event is invalid
+ * @throws TypeError if an item's `event` and `json` disagree
  */
-export function toCloudEvent(wire: WireEvent, { onDropped }: MappingOptions = {}): string {
+export function toCloudEvent(input: OutgoingEvent, { onDropped }: MappingOptions = {}): string {
+  const wire = toWireEvent(input, { maxBytes: Infinity });
   const { event } = wire;
   const members = new Map([['specversion', '"1.0"']]);
   if (event.data !== undefined) members.set('datacontenttype', '"application/json"');

@@ -7,6 +7,7 @@ import {
   JsonlWriter,
   type JsonlWriterOptions,
 } from '@aepkit/binding-jsonl/writer';
+import { trustMethod } from '@aepkit/envelope/internal';
 import { checkOptionsObject } from '@aepkit/utils';
 
 import { TransportError } from './errors.js';
@@ -38,6 +39,10 @@ export type JsonlTransportOptions =
 export function jsonlTransport(options: JsonlTransportOptions): Transport {
   checkOptionsObject(options, '{ path }');
   watchExit();
+  return trustMethod(createTransport(options), 'send');
+}
+
+function createTransport(options: JsonlTransportOptions): Transport {
   if ('output' in options) {
     const output = new JsonlOutput(options.output, options);
     return { send: (batch) => output.append(batch).catch(throwForTransport) };

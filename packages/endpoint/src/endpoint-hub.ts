@@ -1,7 +1,9 @@
 import { type Principal, senderOf } from '@aepkit/access';
 import type { EndpointValues } from '@aepkit/config';
-import type { JsonObject, WireEvent } from '@aepkit/envelope';
+import type { JsonObject, OutgoingEvent, WireEvent } from '@aepkit/envelope';
+import { trustBatch } from '@aepkit/envelope/internal';
 import { type EventLog, Hub, HubError, type IngestReceipt, type Ingress } from '@aepkit/hub';
+import { toBatch } from '@aepkit/hub/internal';
 import type { Ignored, Logger } from '@aepkit/plugin';
 import { hubOptions } from '@aepkit/server/internal/wiring';
 
@@ -95,12 +97,13 @@ export class EndpointHub extends Hub {
     this.rejections[status] = (this.rejections[status] ?? 0) + 1;
   }
 
-  override async ingest(events: readonly WireEvent[], from: Ingress): Promise<IngestReceipt> {
+  override async ingest(input: readonly OutgoingEvent[], from: Ingress): Promise<IngestReceipt> {
+    const events = toBatch(input);
     try {
       this.#checkCapacity();
       this.#deps.access.rates.countEvents(events.length, from);
       const startedAt = performance.now();
-      const receipt = await super.ingest(events, from);
+      const receipt = await super.ingest(trustBatch(events), from);
       this.onStored?.((performance.now() - startedAt) / 1000);
       const duplicate = events.find((_, index) => receipt.admissions[index] === 'duplicate');
       const isFromSender = from.via === 'post' || from.via === 'connection';

@@ -50,8 +50,11 @@ type AsEvent<T> = Attributes<T> & {
  */
 export type EventInput<T = AepEvent> = T extends AsEvent<T> ? T : NoInfer<AsEvent<T>>;
 
-/** An Event or its JSON, which are validated, or a `WireEvent`, which is sent byte for byte. */
-type OutgoingEvent = string | AepEvent | WireEvent;
+/**
+ * An Event or its JSON, which are validated, or a `WireEvent`, which is sent byte for byte. One
+ * whose `event` and `json` disagree is refused with a `TypeError`.
+ */
+export type OutgoingEvent = string | AepEvent | WireEvent;
 
 /** One Event or a list of them. Let TypeScript infer `T`, so that they can have your own types. */
 export type Sendable<T = never> =

@@ -77,7 +77,7 @@ export interface AepEvent {
  * If the Event was parsed from a part of a larger string, `json` may keep that string in memory.
  */
 export interface WireEvent {
-  /** The parsed Event. Do not change it, because `json` would no longer match. */
+  /** The parsed Event. If you change it, pass it on alone: writers refuse a pair that disagrees. */
   readonly event: AepEvent;
   /**
    * The received text as one JSON object on one line. Digits, escapes and the order of members are

@@ -21,6 +21,6 @@ export type { SourceParts } from './source.js';
 export type { Capture, Severity } from './levels.js';
 export type { ParseOptions } from './parse-json.js';
 export type { EventFilter } from './event-filter.js';
-export type { EventInput, Sendable } from './event-input.js';
+export type { EventInput, OutgoingEvent, Sendable } from './event-input.js';
 export type { EventItem, ExhaustedItem, InvalidItem, StreamItem, WithheldItem } from './items.js';
 export type { Position, PositionInput, SeqPosition } from './position.js';

@@ -22,6 +22,7 @@ export {
   isSeverity,
   severityRank,
 } from './levels.js';
+export { batchFor, toWireEvent, toWireEvents, trustBatch, trustMethod } from './outgoing.js';
 export { parseStored } from './parse-event.js';
 export { DEFAULT_MAX_BYTES, DEFAULT_MAX_DEPTH, parseJson } from './parse-json.js';
 export {
@@ -36,4 +37,4 @@ export {
 export { hasSessionPrefix } from './session-prefix.js';
 export { isSource } from './source.js';
 export { isRfc3339 } from './time.js';
-export { toWireEvent, toWireEvents, wireOwnEvent } from './wire-event.js';
+export { wireOwnEvent } from './wire-event.js';

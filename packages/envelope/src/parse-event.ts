@@ -24,9 +24,6 @@ import { unsafeIntegers } from './unsafe-integers.js';
  * becoming `bigint`s beyond ±(2^53−1). Numbers inside `data` may be rounded in `event`, but never
  * in `json`.
  *
- * `event` is a plain object. Changing it doesn't change `json`, so call {@link wireEvent}
- * afterward.
- *
  * @throws {@link EnvelopeError} if the input isn't a valid Event
  * @throws TypeError if it's neither text nor bytes
  * @throws RangeError if a limit is invalid

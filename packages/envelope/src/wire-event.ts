@@ -1,5 +1,5 @@
 import { EnvelopeError, type EnvelopeIssue } from './errors.js';
-import { type AepEvent, isWireEvent, type WireEvent } from './event.js';
+import type { AepEvent, WireEvent } from './event.js';
 import { type EventInput } from './event-input.js';
 import { isLargerThan } from './input.js';
 import { jsonIssue } from './json-issue.js';
@@ -41,25 +41,6 @@ export function wireEvent<const T = AepEvent>(
   const issue = envelopeIssue(event) ?? dataIssue(event, maxDepth);
   if (issue !== undefined) throw new EnvelopeError(issue);
   return parseEvent(serialize(event), options);
-}
-
-/**
- * Returns a `WireEvent` as it is, and validates an Event or its JSON.
- *
- * @throws {@link EnvelopeError} if it's invalid
- */
-export function toWireEvent(
-  event: string | AepEvent | WireEvent,
-  options?: ParseOptions,
-): WireEvent {
-  if (typeof event === 'string') return parseEvent(event, options);
-  return isWireEvent(event) ? event : wireEvent(event, options);
-}
-
-/** Like {@link toWireEvent}, for one Event or a list. */
-export function toWireEvents(events: unknown, options?: ParseOptions): WireEvent[] {
-  const list: unknown[] = Array.isArray(events) ? events : [events];
-  return list.map((event) => toWireEvent(event as AepEvent, options));
 }
 
 /**

@@ -1,7 +1,8 @@
 import type { Principal } from '@aepkit/access';
 import { mayAccess } from '@aepkit/access/internal/principal';
-import { isCommand, type WireEvent } from '@aepkit/envelope';
-import { isObject, jsonWeight } from '@aepkit/utils';
+import { isCommand, type OutgoingEvent, type WireEvent } from '@aepkit/envelope';
+import { toWireEvent, toWireEvents } from '@aepkit/envelope/internal';
+import { errorMessage, ignoreErrors, isObject, jsonWeight } from '@aepkit/utils';
 
 import type { Ingress, Refused } from './contracts.js';
 import { HubError } from './errors.js';
@@ -53,6 +54,16 @@ export function checkBatch(hub: HubState, events: readonly WireEvent[], from: In
   for (const policy of hub.policies) policy.check(events, from);
   checkCapacity(hub, from.principal, bytes);
   return bytes;
+}
+
+/** @throws {@link HubError} for an invalid Event, or an item whose `event` and `json` disagree */
+export function toBatch(events: readonly OutgoingEvent[]): readonly WireEvent[] {
+  try {
+    return toWireEvents(events);
+  } catch (error) {
+    const index = [events].flat().findIndex((one) => !ignoreErrors(() => toWireEvent(one)));
+    throw new HubError('invalid-event', errorMessage(error), { index });
+  }
 }
 
 export function rejectedCommand(code: Refused['code'], detail: string, index = 0): HubError {

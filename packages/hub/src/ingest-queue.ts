@@ -1,6 +1,7 @@
 import { setImmediate } from 'node:timers/promises';
 
 import type { WireEvent } from '@aepkit/envelope';
+import { trustBatch } from '@aepkit/envelope/internal';
 import { coalesced, delay, systemTimers } from '@aepkit/utils';
 
 import type { Ingress } from './contracts.js';
@@ -65,7 +66,7 @@ export class IngestQueue {
     const { from, signal } = this.#options;
     while (!this.#hasGivenUp) {
       try {
-        await this.#hub.ingest(events, from);
+        await this.#hub.ingest(trustBatch(events), from);
         return;
       } catch (error) {
         const isTemporary = error instanceof HubError && error.status === 503;

@@ -1,3 +1,4 @@
+export { toBatch } from './check-batch.js';
 export { BatchQueue, type PendingBatch } from './durable/batch-queue.js';
 export { findLast } from './durable/find-last.js';
 export { repeat } from './durable/lease.js';

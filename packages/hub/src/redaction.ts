@@ -2,8 +2,9 @@
 // pipeline is asynchronous so that it can run in a thread, which means preserving order here.
 import type { Principal } from '@aepkit/access';
 import { senderOf } from '@aepkit/access/internal/principal';
-import { captureOf, type WireEvent } from '@aepkit/envelope';
-import { gate } from '@aepkit/taxonomy';
+import { captureOf, type OutgoingEvent, type WireEvent } from '@aepkit/envelope';
+import { toWireEvents } from '@aepkit/envelope/internal';
+import { gateTrusted } from '@aepkit/taxonomy/internal';
 import { withResolvers } from '@aepkit/utils';
 
 import type { Ceiling } from './contracts.js';
@@ -25,7 +26,7 @@ export interface RedactionOptions {
   readonly redact: (
     events: readonly WireEvent[],
     caller: Principal,
-  ) => Promise<readonly WireEvent[]>;
+  ) => Promise<readonly OutgoingEvent[]>;
 }
 
 /** Returns whether only a pipeline can lower an Event to a ceiling without losing its text. */
@@ -54,7 +55,7 @@ export class Redaction {
     append: (events: readonly WireEvent[]) => Promise<T>,
   ): Promise<T> {
     // Content above an Event's declared level would otherwise bypass the pipeline.
-    const gated = events.map((wire) => gate(wire, captureOf(wire.event)));
+    const gated = events.map((wire) => gateTrusted(wire, captureOf(wire.event)));
     const sender = senderOf(caller);
     const previousAppend = this.#tailBySender.get(sender);
     if (previousAppend === undefined && !gated.some((wire) => needsPipeline(wire, 'redacted'))) {
@@ -77,10 +78,11 @@ export class Redaction {
   /** Lowers Events to `redacted`. Rejects if the pipeline does. */
   async redactAll(events: readonly WireEvent[], caller: Principal): Promise<WireEvent[]> {
     const fullEvents = events.filter((wire) => needsPipeline(wire, 'redacted'));
-    const copies = fullEvents.length === 0 ? [] : await this.#redact(fullEvents, caller);
+    const redacted = fullEvents.length === 0 ? [] : await this.#redact(fullEvents, caller);
+    const copies = toWireEvents(redacted, { maxBytes: Infinity });
     const copyOf = new Map(fullEvents.map((wire, index) => [wire, copies[index]]));
     // Gate again, in case a faulty pipeline left something at `full`.
-    return events.map((wire) => gate(copyOf.get(wire) ?? wire, 'redacted'));
+    return events.map((wire) => gateTrusted(copyOf.get(wire) ?? wire, 'redacted'));
   }
 
   /**

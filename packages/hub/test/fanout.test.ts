@@ -244,7 +244,10 @@ describe('a ceiling', () => {
     const [open, gated] = [watch(endpoint), watch(endpoint, {}, 'metadata')];
     const good = outcome('full');
     const lying: WireEvent = { event: good.event, json: '[]' };
-    await endpoint.publish(lying);
+    // Unlike the hub, a log takes it.
+    const appending = endpoint.log.append([lying]);
+    endpoint.log.commit();
+    await appending;
     expect(open.events).toEqual([lying]);
     expect(gated.seen).toEqual([{ type: 'close', reason: 'internal-error', delivered: [] }]);
     expect(incidents).toHaveLength(1);

@@ -93,8 +93,8 @@ describe('a log in memory', () => {
   it('memoryLog can reject one batch of a group without the others', async () => {
     const { buffer, log, batches } = logOf();
     const [good, bad, more] = buildSession(3) as [never, never, never];
-    const admit = buffer.admit.bind(buffer);
-    buffer.admit = (wire) => {
+    const admit = buffer.admitTrusted.bind(buffer);
+    buffer.admitTrusted = (wire) => {
       if (wire === bad) throw new Error('boom');
       return admit(wire);
     };

@@ -232,7 +232,7 @@ export class View {
     for (const { sender, admissions, events } of batches) {
       for (const [index, wire] of events.entries()) {
         if (admissions[index] !== 'admitted') continue;
-        if (this.buffer.admit(wire, sender) !== 'admitted') this.#hasSkipped = true;
+        if (this.buffer.admitTrusted(wire, sender) !== 'admitted') this.#hasSkipped = true;
       }
     }
     if (typeof missed === 'object') this.buffer.missed(missed);

@@ -2,11 +2,6 @@ import { isObject } from '@aepkit/utils';
 
 const POSITION = '{ session, epoch, seq }, where seq and the optional epoch are integers';
 
-export function checkWire(wire: unknown): void {
-  if (isObject(wire) && typeof wire.event === 'object') return;
-  throw new TypeError('pass one Event as wireEvent(event) or parseEvent(text) returns it');
-}
-
 export function checkPosition(position: unknown): void {
   const { session, epoch, seq } = isObject(position) ? position : {};
   if (typeof session === 'string' && Number.isInteger(epoch ?? 0) && Number.isInteger(seq)) return;

@@ -73,7 +73,12 @@ class ReplayedItem implements EventItem {
   static readonly #eventProperty = {
     enumerable: true,
     get(this: ReplayedItem): AepEvent {
-      return this.#wire.event;
+      this.#event ??= this.#wire.event;
+      return this.#event;
+    },
+    // Without a setter, code outside strict mode would lose its change in silence.
+    set(this: ReplayedItem, event: AepEvent): void {
+      this.#event = event;
     },
   };
 
@@ -81,11 +86,17 @@ class ReplayedItem implements EventItem {
   declare readonly event: AepEvent;
   readonly json: string;
   readonly #wire: WireEvent;
+  #event: AepEvent | undefined;
 
   constructor(wire: WireEvent) {
     this.json = wire.json;
     this.#wire = wire;
     Object.defineProperty(this, 'event', ReplayedItem.#eventProperty);
+  }
+
+  /** Spares writers the comparison of `event` with `json`. A copy doesn't inherit it. */
+  get isUntouched(): boolean {
+    return this.#event === undefined && this.json === this.#wire.json;
   }
 
   /** Not an own property, because a copy may be given another Event. */

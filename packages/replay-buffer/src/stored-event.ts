@@ -105,4 +105,9 @@ class ReplayedEvent implements WireEvent {
     this.#event ??= parseStored(this.json);
     return this.#event;
   }
+
+  /** Without a setter, code outside strict mode would lose its change in silence. */
+  set event(event: AepEvent) {
+    this.#event = event;
+  }
 }

@@ -10,9 +10,7 @@ const buffer = new ReplayBuffer();
 
 it.each<[string, () => unknown, string]>([
   ['a number for the options', () => new ReplayBuffer(100 as never), '{ perSession'],
-  ['admit of a plain Event', () => buffer.admit(event as never), 'wireEvent(event)'],
   ['admit of a list', () => buffer.admit(wires as never), 'one Event'],
-  ['has of a plain Event', () => buffer.has(event as never), 'wireEvent(event)'],
   ["follow from 'start'", () => buffer.follow('start' as never), "'all'"],
   ['follow from a bare position', () => buffer.follow({ session, seq: 1 } as never), 'a list'],
   ['a seq of NaN', () => buffer.follow([{ session, seq: NaN }]), 'integers'],

@@ -44,7 +44,7 @@ async function drain(buffer: ReplayBuffer, items: Items): Promise<string> {
 function isFollowed(buffer: ReplayBuffer): boolean {
   const { event, json } = wire({ type: 'agent.started', session: undefined, seq: undefined });
   const getJson = vi.fn(() => json);
-  buffer.admit({
+  buffer.admitTrusted({
     event,
     get json() {
       return getJson();

@@ -1,4 +1,4 @@
-import type { WireEvent } from '@aepkit/envelope';
+import type { OutgoingEvent } from '@aepkit/envelope';
 import { Hub, HubError, type HubOptions, type IngestReceipt, type Ingress } from '@aepkit/hub';
 
 import { type Logger, WARN_INTERVAL_MS } from './logger.js';
@@ -13,7 +13,7 @@ export class ServerHub extends Hub {
     this.#logger = logger;
   }
 
-  override async ingest(events: readonly WireEvent[], from: Ingress): Promise<IngestReceipt> {
+  override async ingest(events: readonly OutgoingEvent[], from: Ingress): Promise<IngestReceipt> {
     try {
       return await super.ingest(events, from);
     } catch (error) {

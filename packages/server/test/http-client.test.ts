@@ -120,7 +120,7 @@ describe('client and server', () => {
       code: 'unauthorized',
       status: 401,
     });
-    await expect(emitter.send({ ...small, json: '{}' })).rejects.toMatchObject({
+    await expect(emitter.send({ event: {} as never, json: '{}' })).rejects.toMatchObject({
       code: 'invalid-event',
       index: 0,
     });

@@ -4,8 +4,10 @@ import {
   captureOf,
   type JsonObject,
   type JsonValue,
+  type OutgoingEvent,
   type WireEvent,
 } from '@aepkit/envelope';
+import { toWireEvent } from '@aepkit/envelope/internal';
 import { elementsOf, isObject, JsonEditor, own } from '@aepkit/utils';
 
 import { GateError } from './errors.js';
@@ -39,13 +41,20 @@ import { gates } from './generated/gates.js';
  *
  * @throws {@link GateError} `unknown-level` if the ceiling is invalid, or `text-mismatch` if `json`
  * isn't a JSON object
+ * @throws EnvelopeError if the Event is invalid
+ * @throws TypeError if an item's `event` and `json` disagree
  *
  * @example
  * ```ts
  * const { json } = gate(wire, 'metadata');
  * ```
  */
-export function gate(wire: WireEvent, ceiling: Capture): WireEvent {
+export function gate(event: OutgoingEvent, ceiling: Capture): WireEvent {
+  return gateTrusted(toWireEvent(event, { maxBytes: Infinity }), ceiling);
+}
+
+/** {@link gate} for an Event that no user's code can have changed. */
+export function gateTrusted(wire: WireEvent, ceiling: Capture): WireEvent {
   const limit = levelRank(ceiling);
   if (limit === FULL) return wire;
   const { event } = wire;

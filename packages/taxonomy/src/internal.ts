@@ -1,5 +1,6 @@
 export { mayHaveSecret } from './digests.js';
 export { type FormField, parseChoices, parseForm } from './form.js';
+export { gateTrusted } from './gate.js';
 export type { CeilingOptions, Ceilings } from './producer/ceilings.js';
 export {
   categoryOf,

@@ -1,6 +1,7 @@
 import type { Capture, JsonObject, WireEvent } from '@aepkit/envelope';
 import { describe, expect, it } from 'vitest';
 
+import { gateTrusted } from '../src/gate.js';
 import { gate, GateError, payloadSchemas } from '../src/index.js';
 import { event, wire, wireText } from './events.js';
 
@@ -733,7 +734,7 @@ describe('gate, on the text', () => {
   it('gate returns no data that is missing in the text', () => {
     const parsed = event('run.started', { capture: 'full', data: { prompt: 'SECRET' } });
     expect(
-      gate({ event: parsed, json: '{"capture":"full"}' }, 'metadata').event.data,
+      gateTrusted({ event: parsed, json: '{"capture":"full"}' }, 'metadata').event.data,
     ).toBeUndefined();
   });
 
@@ -754,7 +755,10 @@ describe('gate, on the text', () => {
     '{"a":}',
   ])('gate throws if the text does not belong to the Event: %s', (json) => {
     const attempt = (): unknown =>
-      gate({ event: event('tool.requested', { capture: 'full', data: {} }), json }, 'metadata');
+      gateTrusted(
+        { event: event('tool.requested', { capture: 'full', data: {} }), json },
+        'metadata',
+      );
     expect(attempt).toThrow(expect.objectContaining({ name: 'GateError', code: 'text-mismatch' }));
   });
 });

@@ -2,6 +2,7 @@ import { type JsonObject, parseEvent } from '@aepkit/envelope';
 import { withoutHanging } from '@aepkit/testkit';
 import { describe, expect, it } from 'vitest';
 
+import { gateTrusted } from '../src/gate.js';
 import {
   checkEmission,
   type FieldSpec,
@@ -22,8 +23,8 @@ describe('depth', () => {
       event: event('run.started', { capture: 'full', data: { prompt: 'deep', x: 1 } }),
       json,
     };
-    expect(gate(made, 'metadata').json).toMatch(/"capture":"metadata","data":\{"x":1\}\}$/);
-    expect(gate(made, 'none').json).toMatch(/"capture":"none"\}$/);
+    expect(gateTrusted(made, 'metadata').json).toMatch(/"capture":"metadata","data":\{"x":1\}\}$/);
+    expect(gateTrusted(made, 'none').json).toMatch(/"capture":"none"\}$/);
   });
 
   it('gate keeps deep values without recursion', () => {
@@ -72,7 +73,7 @@ describe('hostile names', () => {
         [],
       );
     }
-    expect(gate({ ...wire('x.a.b.c'), event: event('__proto__') }, 'full')).toBeDefined();
+    expect(gateTrusted({ ...wire('x.a.b.c'), event: event('__proto__') }, 'full')).toBeDefined();
   });
 
   it('hostile names in answers of a form do not collide', () => {

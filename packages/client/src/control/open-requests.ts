@@ -7,7 +7,7 @@ import {
   type WireEvent,
 } from '@aepkit/envelope';
 import { canonicalJson, captureRank, isWireEvent } from '@aepkit/envelope/internal';
-import { gate } from '@aepkit/taxonomy';
+import { gateTrusted } from '@aepkit/taxonomy/internal';
 import { BoundedMap, own, ownString } from '@aepkit/utils';
 
 /** The Event types that open and close requests. */
@@ -128,7 +128,7 @@ export function isSameRequest(a: WireEvent, b: WireEvent): boolean {
   const levelA = captureOf(a.event);
   const levelB = captureOf(b.event);
   const level = captureRank(levelA) < captureRank(levelB) ? levelA : levelB;
-  const contentOf = (wire: WireEvent): string => serializeContent(gate(wire, level).event);
+  const contentOf = (wire: WireEvent): string => serializeContent(gateTrusted(wire, level).event);
   return contentOf(a) === contentOf(b);
 }
 

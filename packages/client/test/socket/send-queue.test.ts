@@ -1,3 +1,4 @@
+import { parseEvent } from '@aepkit/envelope';
 import { buildWire } from '@aepkit/testkit';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
@@ -25,7 +26,7 @@ describe('send', () => {
     const { client, socket } = scripted(emitter);
     const text =
       '{ "aep":"0.1","id":"z","type":"tool.requested","time":"2026-01-01T00:00:00Z","source":"x:1","agent":"a1","session":"s","seq":0,"big":9007199254740993 }';
-    const wire = { ...event(0), json: text };
+    const wire = parseEvent(text);
     const sending = client.send([wire, event(1).event]);
     socket().greet();
     expect(socket().texts.slice(1, 3)).toEqual([text, event(1).json]);

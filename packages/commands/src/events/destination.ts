@@ -1,5 +1,6 @@
 import { type Client, ClientError, connect } from '@aepkit/client/http';
 import type { WireEvent } from '@aepkit/envelope';
+import { trustBatch } from '@aepkit/envelope/internal';
 import { delay, formatCount, systemTimers } from '@aepkit/utils';
 
 import { CliError } from '../command.js';
@@ -99,7 +100,7 @@ export class Destination {
       const rest = events.slice(this.accepted - acceptedBefore);
       try {
         this.#client ??= await this.#connect();
-        await this.#client.send(rest);
+        await this.#client.send(trustBatch(rest));
         this.accepted += rest.length;
         return;
       } catch (error) {

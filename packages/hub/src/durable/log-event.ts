@@ -29,4 +29,9 @@ export class LogEvent implements WireEvent {
       );
     }
   }
+
+  /** Without a setter, code outside strict mode would lose its change in silence. */
+  set event(event: AepEvent) {
+    this.#event = event;
+  }
 }

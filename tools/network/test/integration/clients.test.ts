@@ -86,7 +86,8 @@ describe.each(Object.entries(CLIENTS))('the %s client', (_, connect) => {
 
   it('names a rejected Event, and counts as accepted only what is stored', async () => {
     const { event, stored } = newSession();
-    const invalid = { ...event(1), json: event(1).json.replace('"seq":1', '"seq":-1') };
+    const negative = { ...event(1).event, seq: -1 };
+    const invalid = { event: negative, json: JSON.stringify(negative) };
     await using client = connect(FAST);
     const error = await client.send([event(0), invalid]).catch((thrown: unknown) => thrown);
     expect(error).toMatchObject({

@@ -1,6 +1,6 @@
 import type { AepEvent, JsonObject, JsonValue, WireEvent } from '@aepkit/envelope';
-import { gate, lowerData, type LoweredData, type Redactor } from '@aepkit/taxonomy';
-import { SHOWN_IN, shownIn } from '@aepkit/taxonomy/internal';
+import { lowerData, type LoweredData, type Redactor } from '@aepkit/taxonomy';
+import { gateTrusted, SHOWN_IN, shownIn } from '@aepkit/taxonomy/internal';
 import { elementsOf, isObject, JsonEditor, own, ownString, utf8Length } from '@aepkit/utils';
 
 /** Headroom for the members that are added after the payload is truncated. */
@@ -29,10 +29,10 @@ const sourceJson = JSON as unknown as {
 export function redactEvent(wire: WireEvent, redactor: Redactor, maxBytes: number): string {
   const { type, agent, subject, data } = wire.event;
   // Without a schema there's no telling which members are content, so the gate drops the payload.
-  const gated = gate(wire, 'redacted');
+  const gated = gateTrusted(wire, 'redacted');
   if (data === undefined || gated.event.data === undefined) return gated.json;
 
-  const room = maxBytes - utf8Length(gate(wire, 'none').json) - RESERVED_BYTES;
+  const room = maxBytes - utf8Length(gateTrusted(wire, 'none').json) - RESERVED_BYTES;
   const context = { agent, subject, redactor, maxBytes: room };
   const lowered = lowerData(type, data, 'redacted', context);
   const payload = flagHiddenPrompt(wire.event, lowered);
@@ -46,7 +46,7 @@ export function redactEvent(wire: WireEvent, redactor: Redactor, maxBytes: numbe
   });
   // Unlisted members can't be truncated, and their placeholders may be longer than the secrets.
   const json = editor.result();
-  return utf8Length(json) <= maxBytes ? json : gate(wire, 'none').json;
+  return utf8Length(json) <= maxBytes ? json : gateTrusted(wire, 'none').json;
 }
 
 /** Flags a request that redaction has partly hidden, so nobody allows what they can't see. */

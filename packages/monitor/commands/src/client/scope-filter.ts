@@ -1,6 +1,6 @@
 import type { WireEvent } from '@aepkit/envelope';
 import { listSessions } from '@aepkit/model/api/client';
-import { gate } from '@aepkit/taxonomy';
+import { gateTrusted } from '@aepkit/taxonomy/internal';
 import { BoundedMap } from '@aepkit/utils';
 
 import type { MonitorContext } from '../context.js';
@@ -41,7 +41,7 @@ export async function createScopeFilter(context: MonitorContext, url: string) {
         'Text in sessions without a project is hidden from agents. To read it, ask your user to run: aep tail --from-start',
       );
     }
-    return gate(wire, 'metadata');
+    return gateTrusted(wire, 'metadata');
   }
 
   return async (wire: WireEvent): Promise<WireEvent | undefined> => {

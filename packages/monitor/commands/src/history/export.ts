@@ -17,7 +17,7 @@ import {
 import { createMatcher, inBatches } from '@aepkit/commands/events';
 import { type Leftover, writeLogs } from '@aepkit/commands/logs';
 import { type Capture, CAPTURES, type WireEvent } from '@aepkit/envelope';
-import { gate } from '@aepkit/taxonomy';
+import { gateTrusted } from '@aepkit/taxonomy/internal';
 import { defined, formatCount } from '@aepkit/utils';
 import { Option } from '@commander-js/extra-typings';
 
@@ -93,7 +93,7 @@ async function exportEvents(
       signal.throwIfAborted();
       count += batch.length;
       if (target !== '-') context.showProgress(formatCount(count, 'Event'));
-      yield batch.map((wire) => gate(wire, ceiling));
+      yield batch.map((wire) => gateTrusted(wire, ceiling));
     }
   }
 

@@ -4,8 +4,7 @@ import type { History, StoredEvent } from '@aepkit/history';
 import { Forwarder, type Outgoing, sentCheckpoint } from '@aepkit/history/storage/forwarder';
 import type { OtlpExportState } from '@aepkit/model/api';
 import type { Logger } from '@aepkit/plugin';
-import { gate } from '@aepkit/taxonomy';
-import { CLAIM_TYPE } from '@aepkit/taxonomy/internal';
+import { CLAIM_TYPE, gateTrusted } from '@aepkit/taxonomy/internal';
 
 import { encodeLogs, encodeTraces, toLogRecord } from '../otlp/index.js';
 import { OtlpClient } from './otlp-client.js';
@@ -107,7 +106,7 @@ export class Exporter {
     // The whole message follows its pieces (AEP-0007 §7), and a claim only concerns our routing.
     if (event.type === 'x.aepkit.message.delta' || event.type === CLAIM_TYPE) return undefined;
     if (capture === 'redacted' && captureOf(event) === 'full') this.#warnAboutFullCapture();
-    const wire = gate(stored, capture);
+    const wire = gateTrusted(stored, capture);
     return filter?.matches(wire.event) === false ? undefined : wire;
   }
 

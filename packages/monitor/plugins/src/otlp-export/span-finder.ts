@@ -1,7 +1,7 @@
 import { type AepEvent, type Capture, sessionKey } from '@aepkit/envelope';
 import type { History } from '@aepkit/history';
 import type { Outgoing } from '@aepkit/history/storage/forwarder';
-import { gate } from '@aepkit/taxonomy';
+import { gateTrusted } from '@aepkit/taxonomy/internal';
 import { BoundedMap, fitToHeap } from '@aepkit/utils';
 import { Slices } from '@aepkit/utils/slices';
 
@@ -71,7 +71,7 @@ export class SpanFinder {
     for await (const stored of this.#history.events({ source, session })) {
       await this.#slices.next();
       if (stored.offset > through || !state.isNext(stored.event)) continue;
-      const endedSpans = state.add(gate(stored, this.#ceiling).event);
+      const endedSpans = state.add(gateTrusted(stored, this.#ceiling).event);
       if (offsets.has(stored.offset)) spans.push(...endedSpans);
     }
     return { state, spans };

@@ -7,7 +7,7 @@ import type { WireEvent } from '@aepkit/envelope';
 import type { History } from '@aepkit/history';
 import type { PeerConnection } from '@aepkit/hub';
 import type { Host } from '@aepkit/plugin';
-import { gate } from '@aepkit/taxonomy';
+import { gateTrusted } from '@aepkit/taxonomy/internal';
 import { BoundedMap, defined } from '@aepkit/utils';
 import { isTemporaryStatus } from '@aepkit/utils/http';
 
@@ -49,7 +49,7 @@ export async function readSentRequests(
     const [summary] = await history.sessions({ sessionId });
     const stored = summary && (await history.event(summary.source, event));
     if (stored !== undefined && stored.offset <= sentOffset) {
-      requests.push(gate(stored, uplink.capture));
+      requests.push(gateTrusted(stored, uplink.capture));
     }
   }
   return requests;

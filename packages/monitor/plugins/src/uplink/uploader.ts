@@ -11,7 +11,7 @@ import {
 } from '@aepkit/history/storage/forwarder';
 import { type UplinkState } from '@aepkit/model/api';
 import type { Logger } from '@aepkit/plugin';
-import { gate } from '@aepkit/taxonomy';
+import { gateTrusted } from '@aepkit/taxonomy/internal';
 import { groupAdjacent } from '@aepkit/utils';
 
 import { CentralError, createCentralClient } from './central-client.js';
@@ -81,7 +81,7 @@ export class UplinkUploader {
         // To store a command, the token would need the right to send commands to all agents of the
         // team.
         select: (stored) =>
-          isCommand(stored.event.type) ? undefined : gate(stored, settings.capture),
+          isCommand(stored.event.type) ? undefined : gateTrusted(stored, settings.capture),
         send: (batch, through) => this.#sendBatch(batch, through),
       },
     });
@@ -177,7 +177,7 @@ export class UplinkUploader {
     through: number,
     error: CentralError,
   ): Promise<void> {
-    const fallbacks = [gate(rejected.wire, 'metadata'), gate(rejected.wire, 'none')];
+    const fallbacks = [gateTrusted(rejected.wire, 'metadata'), gateTrusted(rejected.wire, 'none')];
     const wire = fallbacks.find(({ json }) => json !== rejected.wire.json);
     // There's nothing left to strip, so report the error and retry. Later Events have to wait.
     if (wire === undefined) throw error;

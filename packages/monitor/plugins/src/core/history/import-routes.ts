@@ -6,6 +6,7 @@ import type { Principal } from '@aepkit/access';
 import { emitsAs, toKeylessSender } from '@aepkit/access/internal/principal';
 import { httpBinding } from '@aepkit/binding-http/hono';
 import { isCommand, type WireEvent } from '@aepkit/envelope';
+import { trustBatch } from '@aepkit/envelope/internal';
 import type { History } from '@aepkit/history';
 import {
   type BackendOptions,
@@ -123,7 +124,7 @@ async function store(
   leftOut: number[] | undefined,
 ): Promise<IngestReceipt> {
   try {
-    return await hub.ingest(events, from);
+    return await hub.ingest(trustBatch(events), from);
   } catch (error) {
     const isTaken = error instanceof HubError && error.code === 'session-taken';
     if (!isTaken || leftOut === undefined) throw error;

@@ -12,7 +12,7 @@ import {
 } from '@aepkit/model/activity';
 import type { Request, Session } from '@aepkit/model/api';
 import { mayReadContent } from '@aepkit/model/api/server';
-import { gate } from '@aepkit/taxonomy';
+import { gateTrusted } from '@aepkit/taxonomy/internal';
 import { RouteError } from '@aepkit/utils/http';
 
 import { abbreviateHome } from './parameters.js';
@@ -32,7 +32,7 @@ export function requireContentAccess(caller: Principal): void {
 
 /** Returns an Event as a caller may see it. */
 export function viewEvent(event: WireEvent, { ceiling = 'full' }: Principal): WireEvent {
-  return gate(event, ceiling);
+  return gateTrusted(event, ceiling);
 }
 
 export function viewRequest(row: StoredRow<'requests'>): Request {

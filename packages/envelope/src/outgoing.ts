@@ -1,0 +1,88 @@
+// What writers take from their callers. An item holds its Event twice, and writers send `json`, so
+// an item whose `event` was redacted would still leak. Letting `event` win would leak for those who
+// redact the text instead, so we refuse.
+import { ignoreErrors, isObject } from '@aepkit/utils';
+
+import { isWireEvent, type WireEvent } from './event.js';
+import type { OutgoingEvent } from './event-input.js';
+import { oneLine, parseEvent, parseStored } from './parse-event.js';
+import type { ParseOptions } from './parse-json.js';
+import { wireEvent } from './wire-event.js';
+
+const trustedBatches = new WeakSet<object>();
+const trustedMethods = new WeakSet<object>();
+
+/**
+ * Validates an Event or its JSON, and returns an unchanged `WireEvent` as it is.
+ *
+ * @throws {@link EnvelopeError} if the Event is invalid
+ * @throws TypeError if an item's `event` and `json` disagree
+ */
+export function toWireEvent(input: OutgoingEvent, options?: ParseOptions): WireEvent {
+  if (typeof input === 'string') return parseEvent(input, options);
+  if (Array.isArray(input)) throw new TypeError('pass one Event here, instead of a list');
+  if (isUntouched(input)) return input as WireEvent;
+  if (!isWireEvent(input)) return wireEvent(input, options);
+  if (isConsistent(input)) return input;
+  throw new TypeError(
+    "this item's event and json disagree. Instead of the item, pass only the one that you changed, such as { ...item.event, data }",
+  );
+}
+
+/** Like {@link toWireEvent}, for one Event or a list. */
+export function toWireEvents(input: unknown, options?: ParseOptions): readonly WireEvent[] {
+  const list = (Array.isArray(input) ? input : [input]) as OutgoingEvent[];
+  if (trustedBatches.delete(list)) return list as WireEvent[];
+  return list.map((event) => toWireEvent(event, options));
+}
+
+/**
+ * Lets a batch that we've just parsed, built or checked skip {@link toWireEvents}. That works only
+ * once, because the batch may reach a user's code afterward.
+ */
+export function trustBatch(batch: readonly WireEvent[]): readonly WireEvent[] {
+  trustedBatches.add(batch);
+  return batch;
+}
+
+/** Marks a method of ours that starts with {@link toWireEvents}, for {@link batchFor}. */
+export function trustMethod<Name extends string, Owner extends Record<Name, object>>(
+  owner: Owner,
+  name: Name,
+): Owner {
+  trustedMethods.add(owner[name]);
+  return owner;
+}
+
+/** {@link trustBatch}, unless the method is a user's wrapper, which may change the Events. */
+export function batchFor<Name extends string>(
+  owner: Record<NoInfer<Name>, object>,
+  name: Name,
+  batch: readonly WireEvent[],
+): readonly WireEvent[] {
+  return trustedMethods.has(owner[name]) ? trustBatch(batch) : batch;
+}
+
+/** An item that parses lazily knows whether it can have changed, so a replay stays unparsed. */
+function isUntouched(input: unknown): boolean {
+  return isObject(input) && input.isUntouched === true && !Object.hasOwn(input, 'isUntouched');
+}
+
+function isConsistent({ event, json, received }: WireEvent): boolean {
+  if (received !== undefined && oneLine(received) !== json) return false;
+  if (ignoreErrors(() => JSON.stringify(event)) === json) return true;
+  // Another writer's spaces, escapes and large integers aren't a change.
+  return ignoreErrors(() => isSameValue(parseStored(json), event)) === true;
+}
+
+function isSameValue(parsed: unknown, value: unknown): boolean {
+  if (Array.isArray(parsed) && Array.isArray(value)) {
+    return parsed.length === value.length && parsed.every((one, at) => isSameValue(one, value[at]));
+  }
+  if (!isObject(parsed) || !isObject(value)) return parsed === value;
+  const names = Object.keys(value).filter((name) => value[name] !== undefined);
+  return (
+    names.length === Object.keys(parsed).length &&
+    names.every((name) => Object.hasOwn(parsed, name) && isSameValue(parsed[name], value[name]))
+  );
+}

@@ -1,0 +1,63 @@
+import { expect, it } from 'vitest';
+
+import { parseEvent, wireEvent } from '../src/index.js';
+import { batchFor, toWireEvent, toWireEvents, trustBatch, trustMethod } from '../src/internal.js';
+
+/** As another program would write it, and `JSON.stringify` wouldn't. */
+const LINE = String.raw`{"aep": "0.1", "id": "e1", "type": "x.shop.order.placed", "time": "2027-01-02T09:00:00Z", "source": "app:shop", "agent": "shop", "session": "s1", "seq": 0, "big": 9007199254740993, "data": {"name": "Zo\u00eb", "numbers": [1.0, -0, 1e999, 9007199254740993], "empty": {}, "__proto__": {}}}`;
+
+function changed() {
+  const item = parseEvent(LINE);
+  return { ...item, event: { ...item.event, data: {} } };
+}
+
+it('an unchanged item keeps its text, also as a copy in another order', () => {
+  const { event, json } = structuredClone(parseEvent(LINE));
+  const { id, ...others } = event;
+  expect(toWireEvent({ json, event: { ...others, id, unset: undefined } }).json).toBe(LINE);
+});
+
+it.each<[string, (data: Record<string, unknown>) => unknown]>([
+  ['a new value', (data) => (data.name = 'hidden')],
+  ['a new member', (data) => (data.more = 1)],
+  ['a deleted member', (data) => delete data.name],
+  ['an unset member', (data) => (data.name = undefined)],
+  ['a renamed member', (data) => Object.assign(data, { name: undefined, title: 'Zoë' })],
+  ['a shorter list', (data) => (data.numbers as unknown[]).pop()],
+  ['a longer list', (data) => (data.numbers as unknown[]).push(1)],
+  ['a list for an object', (data) => (data.empty = [])],
+  ['a cycle', (data) => (data.empty = data)],
+])('an item is refused if its event has %s', (_, change) => {
+  const item = parseEvent(LINE);
+  change(item.event.data!);
+  expect(() => toWireEvent(item)).toThrow(/pass only the one that you changed/);
+});
+
+it("the refusal of broken text doesn't quote it", () => {
+  expect(() => toWireEvent({ ...parseEvent(LINE), json: 'secret' })).toThrow(/^(?!.*secret)/);
+});
+
+it('a changed command is refused while it still has the text that was received', () => {
+  const { seq: _, big: __, ...attributes } = parseEvent(LINE).event;
+  const command = parseEvent(JSON.stringify({ ...attributes, type: 'control.pause' }, null, 2));
+  expect(toWireEvent(command).received).toContain('\n');
+  const halves = wireEvent({ ...command.event, data: {} });
+  expect(() => toWireEvent({ ...command, ...halves })).toThrow(/disagree/);
+});
+
+it("parsed JSON can't claim to be untouched", () => {
+  expect(() => toWireEvents({ ...changed(), isUntouched: true })).toThrow(/disagree/);
+});
+
+it('a trusted batch skips the check only once', () => {
+  const batch = trustBatch([changed()]);
+  expect(toWireEvents(batch)).toBe(batch);
+  expect(() => toWireEvents(batch)).toThrow(/disagree/);
+});
+
+it('a batch is trusted for our own method, but not for a wrapper around it', () => {
+  const ours = trustMethod({ send: (batch: unknown) => toWireEvents(batch) }, 'send');
+  const wrapper = { ...ours, send: (batch: unknown) => ours.send(batch) };
+  expect(ours.send(batchFor(ours, 'send', [changed()]))).toHaveLength(1);
+  expect(() => wrapper.send(batchFor(wrapper, 'send', [changed()]))).toThrow(/disagree/);
+});
