@@ -1,6 +1,6 @@
 import { type Capture, CAPTURES } from '@aepkit/envelope';
 import { isCapture } from '@aepkit/envelope/internal';
-import { isCopyable } from '@aepkit/utils';
+import { checkOptionNames, isCopyable } from '@aepkit/utils';
 
 import { AccessConfigError, type AccessConfigErrorCode } from './errors.js';
 import { isLoopback, originKey, parseAddress, type ParsedHost, parseHost } from './host.js';
@@ -124,11 +124,13 @@ export function checkOptions(options: AccessOptions): CheckedOptions {
     const message = 'the options must be a plain object, without inherited or hidden properties';
     throw new AccessConfigError('invalid-option', message);
   }
+  checkOptionNames(
+    'access control',
+    options,
+    OPTIONS,
+    (message) => new AccessConfigError('invalid-option', message),
+  );
   for (const [name, value] of Object.entries(options)) {
-    if (!Object.hasOwn(OPTIONS, name)) {
-      const message = `unknown option ${name}. The options about access are ${Object.keys(OPTIONS).join(', ')}`;
-      throw new AccessConfigError('invalid-option', message);
-    }
     const rule = OPTIONS[name as keyof AccessOptions];
     if (value !== undefined && rule?.[0](value) === false) {
       throw new AccessConfigError('invalid-option', `${name} must be ${rule[1]}`);

@@ -10,6 +10,7 @@ import {
   assertFunction,
   assertOptions,
   callbackFailure,
+  LIMITS,
   OWNER,
   reportFailure,
   serveRoute,
@@ -20,6 +21,7 @@ import { readEvents } from '@aepkit/binding/internal/node';
 import { isCommand, type WireEvent } from '@aepkit/envelope';
 import { isSupportedVersion, SUPPORTED_VERSIONS } from '@aepkit/envelope/internal';
 import type { Optional } from '@aepkit/utils';
+import { checkOptionNames, type OptionNames } from '@aepkit/utils';
 
 import { type BodyOwner, bodyOwner, createBudget } from './body-budget.js';
 import { parseContentType } from './content-headers.js';
@@ -33,6 +35,8 @@ export interface ReceiveOptions extends Optional<Limits>, CallbackOptions {
   /** Who is sending, such as a user's id. Each sender then gets a share of `maxPendingBytes`. */
   readonly sender?: string | number | undefined;
 }
+
+const OPTIONS: OptionNames<ReceiveOptions> = { sender: true, onError: true, ...LIMITS };
 
 /**
  * The bodies that are being read or handled. Calls with the same `maxPendingBytes` share a budget,
@@ -66,6 +70,7 @@ export async function receiveEvents(
 ): Promise<Response> {
   assertFunction('the second argument of receiveEvents', handle, '(events) => save(events)');
   assertOptions('receiveEvents(request, save, { sender })', options, ['onError']);
+  checkOptionNames('receiveEvents', options, OPTIONS);
   const limits = toLimits(options);
 
   async function store(events: WireEvent[]): Promise<void> {

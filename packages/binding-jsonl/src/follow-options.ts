@@ -1,5 +1,12 @@
 import { DEFAULT_MAX_BYTES } from '@aepkit/envelope/internal';
-import { checkLimit, checkOptionsObject, type Resolved, resolveLimits } from '@aepkit/utils';
+import {
+  checkLimit,
+  checkOptionNames,
+  checkOptionsObject,
+  type OptionNames,
+  type Resolved,
+  resolveLimits,
+} from '@aepkit/utils';
 
 import { JsonlFollowError } from './errors.js';
 import type { JsonlReaderOptions } from './jsonl-reader.js';
@@ -48,6 +55,18 @@ export interface FollowOptions extends Pick<JsonlReaderOptions, 'maxLineBytes'> 
   readonly listSiblings?: ListSiblings | undefined;
 }
 
+const OPTIONS: OptionNames<FollowOptions> = {
+  from: true,
+  signal: true,
+  live: true,
+  watch: true,
+  pollMs: true,
+  lateMs: true,
+  maxLateFiles: true,
+  maxLineBytes: true,
+  listSiblings: false,
+};
+
 export type FollowSettings = FollowOptions &
   Resolved<Pick<FollowOptions, 'from' | 'maxLineBytes' | 'pollMs' | 'lateMs' | 'maxLateFiles'>>;
 
@@ -56,6 +75,7 @@ export type ListSiblings = (path: string) => Promise<readonly string[] | undefin
 
 export function resolveFollowOptions(options: FollowOptions): FollowSettings {
   checkOptionsObject(options, "{ from: 'end' }");
+  checkOptionNames('followJsonl', options, OPTIONS);
   const { from = 'start', lateMs = 10_000, maxLateFiles = 16 } = options;
   // Positions are usually loaded from disk, so the static type can't be trusted.
   if (from !== 'start' && from !== 'oldest' && from !== 'end' && !isJsonlPosition(from)) {

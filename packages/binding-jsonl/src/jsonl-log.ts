@@ -1,12 +1,14 @@
 import type { Sendable } from '@aepkit/envelope';
-import { checkLimit, checkOptionsObject } from '@aepkit/utils';
+import { checkLimit, checkOptionNames, checkOptionsObject, type OptionNames } from '@aepkit/utils';
 
 import { Appender, type JsonlAppender } from './appender.js';
 import { logPath } from './file-names.js';
 import { pathOption } from './file-system.js';
-import { type JsonlLogOptions, resolveWriterOptions } from './writer-options.js';
+import { COMMON_OPTIONS, type JsonlLogOptions, resolveWriterOptions } from './writer-options.js';
 
 const DEFAULT_MAX_OPEN_FILES = 64;
+
+const OPTIONS: OptionNames<JsonlLogOptions> = { root: true, maxOpenFiles: true, ...COMMON_OPTIONS };
 
 /**
  * Appends each Event to its session's file, `{root}/{agent}/{session}.jsonl` (AEP-0003 §3.1). See
@@ -27,6 +29,7 @@ export class JsonlLog implements JsonlAppender {
   /** @throws RangeError or TypeError if an option is invalid */
   constructor(options: JsonlLogOptions) {
     checkOptionsObject(options, '{ root }');
+    checkOptionNames('JsonlLog', options, OPTIONS);
     const { root, maxOpenFiles = DEFAULT_MAX_OPEN_FILES } = options;
     this.root = pathOption('root', root);
     this.#appender = new Appender({

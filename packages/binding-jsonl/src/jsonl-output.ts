@@ -1,5 +1,11 @@
 import type { Sendable } from '@aepkit/envelope';
-import { type Optional, type Resolved, resolveLimits } from '@aepkit/utils';
+import {
+  checkOptionNames,
+  type Optional,
+  type OptionNames,
+  type Resolved,
+  resolveLimits,
+} from '@aepkit/utils';
 
 import { JsonlWriteError, writeError } from './errors.js';
 import { outgoingLines, totalSize } from './outgoing.js';
@@ -9,6 +15,8 @@ type OutputStream = NodeJS.WritableStream & { readonly writableLength?: number }
 
 /** Size limits for a writer. `Infinity` disables a limit. */
 export type JsonlOutputOptions = Optional<typeof OUTPUT_LIMITS>;
+
+const OPTIONS: OptionNames<JsonlOutputOptions> = { ...OUTPUT_LIMITS };
 
 /**
  * Writes Events to a stream such as standard output (AEP-0003 §3.1). Each call of `append` is one
@@ -29,6 +37,7 @@ export class JsonlOutput {
 
   /** @throws RangeError or TypeError if an argument is invalid */
   constructor(stream: OutputStream, options: JsonlOutputOptions = {}) {
+    checkOptionNames('JsonlOutput', options, OPTIONS);
     if (typeof (stream as Partial<OutputStream> | undefined)?.on !== 'function') {
       throw new TypeError(
         'pass a Node stream, such as process.stdout. For a path, use JsonlWriter',

@@ -1,6 +1,15 @@
 import { EnvelopeError, parseEvent } from '@aepkit/envelope';
 import { DEFAULT_MAX_BYTES, isSupportedVersion } from '@aepkit/envelope/internal';
-import { checkInteger, checkLimit, isInstance, LineBuffer, own, tryParseJson } from '@aepkit/utils';
+import {
+  checkInteger,
+  checkLimit,
+  checkOptionNames,
+  isInstance,
+  LineBuffer,
+  type OptionNames,
+  own,
+  tryParseJson,
+} from '@aepkit/utils';
 
 import type { JsonlItem, JsonlLineRange } from './items.js';
 import { splitLines } from './split-lines.js';
@@ -24,6 +33,8 @@ export interface JsonlReaderOptions {
    */
   readonly line?: number | undefined;
 }
+
+const OPTIONS: OptionNames<JsonlReaderOptions> = { offset: true, line: true, maxLineBytes: true };
 
 /** How many unsupported versions are reported. Lines from any further versions are only counted. */
 const MAX_VERSIONS = 16;
@@ -59,7 +70,9 @@ export class JsonlReader {
   #skipped = 0;
 
   /** @throws RangeError if an option is invalid */
-  constructor({ maxLineBytes = DEFAULT_MAX_BYTES, offset = 0, line = 1 }: JsonlReaderOptions = {}) {
+  constructor(options: JsonlReaderOptions = {}) {
+    checkOptionNames('a JSONL reader', options, OPTIONS);
+    const { maxLineBytes = DEFAULT_MAX_BYTES, offset = 0, line = 1 } = options;
     this.#maxLineBytes = checkLimit('maxLineBytes', maxLineBytes);
     this.#pending = new LineBuffer(maxLineBytes);
     this.#offset = checkInteger('offset', offset);

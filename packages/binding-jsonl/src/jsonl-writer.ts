@@ -1,9 +1,11 @@
 import type { Sendable } from '@aepkit/envelope';
-import { checkOptionsObject } from '@aepkit/utils';
+import { checkOptionNames, checkOptionsObject, type OptionNames } from '@aepkit/utils';
 
 import { Appender, type JsonlAppender } from './appender.js';
 import { pathOption } from './file-system.js';
-import { type JsonlWriterOptions, resolveWriterOptions } from './writer-options.js';
+import { COMMON_OPTIONS, type JsonlWriterOptions, resolveWriterOptions } from './writer-options.js';
+
+const OPTIONS: OptionNames<JsonlWriterOptions> = { path: true, ...COMMON_OPTIONS };
 
 /**
  * Appends Events to one JSONL file (AEP-0003 §3.1). Opens the file at the first append.
@@ -27,6 +29,7 @@ export class JsonlWriter implements JsonlAppender {
   /** @throws RangeError or TypeError if an option is invalid */
   constructor(options: JsonlWriterOptions) {
     checkOptionsObject(options, '{ path }');
+    checkOptionNames('JsonlWriter', options, OPTIONS);
     const settings = resolveWriterOptions(options);
     this.path = pathOption('path', options.path);
     this.#appender = new Appender({ ...settings, maxOpenFiles: 1, pathOf: () => this.path });

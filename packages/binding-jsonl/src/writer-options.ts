@@ -4,6 +4,7 @@ import {
   ignoreErrors,
   MAX_TIMER_MS,
   type Optional,
+  type OptionNames,
   type Resolved,
   resolveLimits,
 } from '@aepkit/utils';
@@ -49,6 +50,15 @@ export interface JsonlCommonOptions extends Optional<typeof OUTPUT_LIMITS> {
    */
   readonly onError?: ((error: JsonlWriteError) => void) | undefined;
 }
+
+export const COMMON_OPTIONS: OptionNames<JsonlCommonOptions> = {
+  rotateBytes: true,
+  fsync: true,
+  fileMode: true,
+  directoryMode: true,
+  onError: true,
+  ...OUTPUT_LIMITS,
+};
 
 /** Options of a {@link JsonlWriter}. */
 export interface JsonlWriterOptions extends JsonlCommonOptions {

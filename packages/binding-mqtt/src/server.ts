@@ -3,6 +3,7 @@ import { type AddressInfo, createServer, type Socket } from 'node:net';
 import { createServer as createTlsServer } from 'node:tls';
 
 import { type Backend, FairBudget } from '@aepkit/binding';
+import { checkOptionNames, type OptionNames } from '@aepkit/utils';
 
 import { serveSocket } from './connection.js';
 
@@ -27,6 +28,8 @@ export interface MqttOptions {
     | undefined;
 }
 
+const OPTIONS: OptionNames<MqttOptions> = { port: true, tls: true };
+
 /** A listening server. */
 export interface MqttServer {
   /** Such as `mqtt://127.0.0.1:1883`, with the port that was actually bound. */
@@ -45,6 +48,7 @@ export interface MqttServer {
  * ```
  */
 export async function serveMqtt(backend: Backend, options: MqttOptions = {}): Promise<MqttServer> {
+  checkOptionNames('serveMqtt', options, OPTIONS);
   const { port = DEFAULT_PORT, tls } = options;
   const callers = new FairBudget(backend.limits.maxConnections);
   const sockets = new Set<Socket>();

@@ -2,7 +2,15 @@ import type { StreamMessage, StreamRequest, SubscribeRequest } from '@aepkit/bin
 import { assertOptions, ResponseError, toStreamRequest } from '@aepkit/binding/internal';
 import { parseEvent, type StreamItem, type WithheldItem } from '@aepkit/envelope';
 import { toEventItem } from '@aepkit/envelope/internal';
-import { CodedError, isInstance, resolveLimits, systemTimers, within } from '@aepkit/utils';
+import {
+  checkOptionNames,
+  CodedError,
+  isInstance,
+  type OptionNames,
+  resolveLimits,
+  systemTimers,
+  within,
+} from '@aepkit/utils';
 import { requestUrl } from '@aepkit/utils/http';
 
 import { DEFAULT_MAX_MESSAGE_BYTES, openStream, type OpenStreamOptions } from './open-stream.js';
@@ -19,6 +27,18 @@ export interface ReadStreamOptions
    */
   readonly idleTimeoutMs?: number | undefined;
 }
+
+const OPTIONS: OptionNames<ReadStreamOptions> = {
+  token: true,
+  headers: true,
+  signal: true,
+  fetch: true,
+  filter: true,
+  from: true,
+  capture: true,
+  live: true,
+  ...LIMITS,
+};
 
 type ReadItem = StreamItem | WithheldItem;
 
@@ -57,6 +77,7 @@ export async function* readStream(
   options: ReadStreamOptions = {},
 ): AsyncGenerator<ReadItem, void, void> {
   assertOptions("readStream(url, { from: 'all' })", options);
+  checkOptionNames('readStream', options, OPTIONS);
   const target = requestUrl(url, options);
   const { live } = options;
   const { idleTimeoutMs } = resolveLimits(options, LIMITS);

@@ -13,6 +13,7 @@ import {
   toRejection,
   toStreamError,
 } from '@aepkit/binding/internal';
+import { checkOptionNames, type OptionNames } from '@aepkit/utils';
 
 import { readParameters } from './parameters.js';
 import { errorResponse, STREAM_HEADERS } from './response.js';
@@ -20,6 +21,8 @@ import { type HeartbeatOptions, resolveHeartbeat, subscribe } from './subscribe.
 
 /** Options of {@link streamEvents}. */
 export type StreamOptions = HeartbeatOptions & SourceOptions;
+
+const OPTIONS: OptionNames<StreamOptions> = { applies: true, onError: true, heartbeatMs: true };
 
 /**
  * Answers one `GET` with a stream of your Events (AEP-0003 §3.3), after your own login. It
@@ -46,6 +49,7 @@ export async function streamEvents<T>(
 ): Promise<Response> {
   assertFunction('the second argument of streamEvents', source, '(query) => events');
   assertOptions('streamEvents(request, source, { onError })', options, ['onError']);
+  checkOptionNames('streamEvents', options, OPTIONS);
   const heartbeatMs = resolveHeartbeat(options);
   const caller: Pick<Caller, 'subscribe'> = {
     subscribe: (interest, sink, signal) =>

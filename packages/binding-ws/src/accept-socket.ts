@@ -19,7 +19,13 @@ import {
 } from '@aepkit/binding/internal';
 import { createId, type JsonObject, type Sendable, type WireEvent } from '@aepkit/envelope';
 import { SUPPORTED_VERSIONS, toWireEvents } from '@aepkit/envelope/internal';
-import { defined, type Optional, withResolvers } from '@aepkit/utils';
+import {
+  checkOptionNames,
+  defined,
+  type Optional,
+  type OptionNames,
+  withResolvers,
+} from '@aepkit/utils';
 import { isTemporaryStatus } from '@aepkit/utils/http';
 
 import { resolveBindingOptions, type WebSocketBindingOptions } from './binding-options.js';
@@ -73,6 +79,20 @@ export interface AcceptOptions<T = never>
   readonly capabilities?: JsonObject | undefined;
 }
 
+const OPTIONS: OptionNames<AcceptOptions> = {
+  onEvents: true,
+  source: true,
+  capabilities: true,
+  identity: true,
+  applies: true,
+  onError: true,
+  pingIntervalMs: true,
+  idleTimeoutMs: true,
+  closeGraceMs: true,
+  maxMessageBytes: true,
+  maxEventBytes: true,
+};
+
 /**
  * Speaks AEP as the endpoint on a WebSocket that you have accepted (AEP-0003 §3.5, §4). It answers
  * `hello`, validates messages, and takes care of pings, timeouts and backpressure.
@@ -96,6 +116,7 @@ export function acceptSocket<T>(
   assertWebSocket('acceptSocket', accepted);
   const socket = accepted as AcceptedSocket;
   assertOptions('acceptSocket(socket, { onEvents })', options, ['onEvents', 'source', 'onError']);
+  checkOptionNames('acceptSocket', options, OPTIONS);
   const resolved = resolveBindingOptions(options, toLimits(options).maxEventBytes);
   const { capabilities = {} } = options;
   const info = { id: createId(), versions: SUPPORTED_VERSIONS, capabilities };

@@ -1,6 +1,12 @@
 // A tool call of a turn: its Events, and the question that lets a person allow it.
 import type { ErrorInfo, ToolRef } from '@aepkit/taxonomy';
-import { defined, ignoreErrors, isInstance } from '@aepkit/utils';
+import {
+  checkOptionNames,
+  defined,
+  ignoreErrors,
+  isInstance,
+  type OptionNames,
+} from '@aepkit/utils';
 
 import { validateSubject } from './check-input.js';
 import type { RunScope } from './current-run.js';
@@ -8,6 +14,8 @@ import type { AnyEmission } from './draft.js';
 import type { Decision, Session } from './emission.js';
 import { EmitterError } from './errors.js';
 import type { ToolCall, ToolQuestion } from './run-types.js';
+
+const QUESTION_OPTIONS: OptionNames<ToolQuestion> = { prompt: true, signal: true, timeoutMs: true };
 
 /** The parts of a session that a call needs. */
 export interface CallHost extends Pick<Session, 'ask'> {
@@ -92,6 +100,7 @@ export class OwnedCall implements ToolCall {
     this.#run.throwIfClosed();
     try {
       const { prompt, ...options } = typeof question === 'string' ? { prompt: question } : question;
+      checkOptionNames('call.ask', options, QUESTION_OPTIONS);
       return await this.#host.ask({
         ...options,
         ...defined({ subject: this.#subject, cause: this.#requestedId }),

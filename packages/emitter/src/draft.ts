@@ -16,7 +16,16 @@ import {
 } from '@aepkit/envelope/internal';
 import { typeEntry } from '@aepkit/taxonomy';
 import { categoryOf, ceilingOf, type Ceilings, lowerLevel } from '@aepkit/taxonomy/internal';
-import { defined, ignoreErrors, isInstance, isObject, memberPath, own } from '@aepkit/utils';
+import {
+  checkOptionNames,
+  defined,
+  ignoreErrors,
+  isInstance,
+  isObject,
+  memberPath,
+  type OptionNames,
+  own,
+} from '@aepkit/utils';
 
 import { copyArgument, validateIdentifier, validateSubject } from './check-input.js';
 import type { SessionEnd } from './emission.js';
@@ -49,6 +58,22 @@ export type AnyEmission = {
   [Name in Exclude<keyof SessionEnd, 'data'>]?: SessionEnd[Name] | undefined;
 } & { data?: object | undefined };
 
+const OPTIONS: OptionNames<AnyEmission> = {
+  data: true,
+  subject: true,
+  run: true,
+  step: true,
+  cause: true,
+  severity: true,
+  capture: true,
+  traceparent: true,
+  time: true,
+  extensions: true,
+  members: true,
+  late: true,
+  requests: false,
+};
+
 /**
  * A validated Event that has no id or position yet. `data` hasn't been redacted or gated, and has
  * the caller's `members` merged in.
@@ -74,6 +99,10 @@ export function canTruncate(type: string): boolean {
   return category !== 'attention' && category !== 'state';
 }
 
+function toOptionError(message: string): EmitterError {
+  return new EmitterError('invalid-attribute', `${message}. Put the payload in data`);
+}
+
 /** Runs all the checks on `emit`'s arguments that don't depend on earlier Events. */
 export function createDraft(
   scope: 'agent' | 'session',
@@ -83,6 +112,7 @@ export function createDraft(
 ): Draft {
   const input = copyArgument(emission, 'invalid-payload');
   checkType(scope, type);
+  checkOptionNames('emit', input, OPTIONS, toOptionError);
   if (input.capture !== undefined && !isCapture(input.capture)) {
     throw new EmitterError('invalid-attribute', 'must be none, metadata, redacted or full', {
       path: '$.capture',

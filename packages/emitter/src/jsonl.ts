@@ -44,7 +44,8 @@ export function jsonlTransport(options: JsonlTransportOptions): Transport {
 
 function createTransport(options: JsonlTransportOptions): Transport {
   if ('output' in options) {
-    const output = new JsonlOutput(options.output, options);
+    const { output: stream, ...limits } = options;
+    const output = new JsonlOutput(stream, limits);
     return { send: (batch) => output.append(batch).catch(throwForTransport) };
   }
   const writer = 'root' in options ? new JsonlLog(options) : new JsonlWriter(options);

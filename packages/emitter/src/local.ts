@@ -2,12 +2,19 @@
 import { hostname } from 'node:os';
 
 import type { Address } from '@aepkit/client';
-import { checkOptionsObject, defined, ignoreErrors } from '@aepkit/utils';
+import {
+  checkOptionNames,
+  checkOptionsObject,
+  defined,
+  ignoreErrors,
+  type OptionNames,
+} from '@aepkit/utils';
 
 import { createEmitter, type Emitter } from './emitter.js';
 import { discoverLocalCollector } from './local-collector.js';
 import { createPreview } from './local-preview.js';
 import type { EmitterOptions } from './options.js';
+import { SHARED_OPTIONS } from './options.js';
 import type { Transport } from './transport.js';
 import { webSocketTransport, type WebSocketTransportOptions } from './websocket.js';
 
@@ -32,6 +39,14 @@ export interface LocalEmitterOptions
    */
   readonly unref?: boolean | undefined;
 }
+
+const OPTIONS: OptionNames<LocalEmitterOptions> = {
+  url: true,
+  token: true,
+  unref: true,
+  lazy: true,
+  ...SHARED_OPTIONS,
+};
 
 /** Checking for a local collector is cheap, so keep the backoff short. */
 const MAX_BACKOFF_MS = 2000;
@@ -59,6 +74,7 @@ const MAX_BACKOFF_MS = 2000;
  */
 export function createLocalEmitter(options: LocalEmitterOptions): Emitter {
   checkOptionsObject(options, '{ agent }');
+  checkOptionNames('createLocalEmitter', options, OPTIONS);
   const { url, token, unref, lazy, ...emitterOptions } = options;
   const transport: Transport = {
     ...webSocketTransport({

@@ -2,8 +2,10 @@ import { reportFailure } from '@aepkit/binding/internal';
 import {
   backgroundTimers,
   checkDuration,
+  checkOptionNames,
   delay,
   isWorkerd,
+  type OptionNames,
   systemTimers,
   within,
   withResolvers,
@@ -32,6 +34,8 @@ export interface FollowOptions {
    */
   readonly graceMs?: number | undefined;
 }
+
+const OPTIONS: OptionNames<FollowOptions> = { onError: true, graceMs: true };
 
 type Task = (signal: AbortSignal) => Promise<void>;
 
@@ -63,6 +67,7 @@ export function followLog(
   options: FollowOptions = {},
 ): Follower & AsyncDisposable {
   assertLog(log);
+  checkOptionNames('followLog', options, OPTIONS);
   const report = (error: unknown): void => reportFailure(error, options);
   const graceMs = Math.min(
     checkDuration('graceMs', options.graceMs ?? DEFAULT_GRACE_MS),

@@ -5,7 +5,7 @@ import { senderOf } from '@aepkit/access/internal/principal';
 import { captureOf, type OutgoingEvent, type WireEvent } from '@aepkit/envelope';
 import { toWireEvents } from '@aepkit/envelope/internal';
 import { gateTrusted } from '@aepkit/taxonomy/internal';
-import { withResolvers } from '@aepkit/utils';
+import { checkOptionNames, type OptionNames, withResolvers } from '@aepkit/utils';
 
 import type { Ceiling } from './contracts.js';
 import type { SharedBatch, SharedDelivery } from './delivery.js';
@@ -29,6 +29,8 @@ export interface RedactionOptions {
   ) => Promise<readonly OutgoingEvent[]>;
 }
 
+const OPTIONS: OptionNames<RedactionOptions> = { at: true, redact: true };
+
 /** Returns whether only a pipeline can lower an Event to a ceiling without losing its text. */
 export function needsPipeline(wire: WireEvent, ceiling: Ceiling): boolean {
   return ceiling === 'redacted' && captureOf(wire.event) === 'full';
@@ -41,7 +43,9 @@ export class Redaction {
   /** By sender: resolves when its latest batch has reached the log. */
   readonly #tailBySender = new Map<string, Promise<unknown>>();
 
-  constructor({ at, redact }: RedactionOptions) {
+  constructor(options: RedactionOptions) {
+    checkOptionNames('redactWith', options, OPTIONS);
+    const { at, redact } = options;
     this.isAtIngest = at === 'ingest';
     this.#redact = redact;
   }

@@ -1,7 +1,7 @@
 import { dedupeKey, type WireEvent } from '@aepkit/envelope';
 import type { CommittedBatch, EventLog, Follower, Original } from '@aepkit/hub';
 import { holdLease } from '@aepkit/hub/durable';
-import { addListener } from '@aepkit/utils';
+import { addListener, checkOptionNames, type OptionNames } from '@aepkit/utils';
 
 import { Connection } from './connection.js';
 import type { Entry } from './entries.js';
@@ -16,6 +16,22 @@ import { State } from './state.js';
 import { Stream } from './stream.js';
 import { Transport } from './transport.js';
 import { Writer } from './writer.js';
+
+const OPTIONS: OptionNames<NatsLogOptions> = {
+  url: true,
+  password: true,
+  credentials: true,
+  tls: true,
+  replicas: true,
+  windowBytes: true,
+  buffer: true,
+  bufferBytes: true,
+  onError: true,
+  onWarning: true,
+  retentionMs: true,
+  maxBytes: true,
+  pageLength: false,
+};
 
 /** A log that several processes share. Its functions are bound, so you can pass them around. */
 export interface NatsLog
@@ -46,6 +62,7 @@ interface Bookmark {
  * ```
  */
 export async function openNatsLog(options: NatsLogOptions): Promise<NatsLog> {
+  checkOptionNames('openNatsLog', options, OPTIONS);
   const settings = resolveOptions(options);
   const connection = await Connection.open(settings, options.onError);
   try {

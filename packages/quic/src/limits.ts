@@ -1,6 +1,6 @@
 import { checkInteger, resolveLimits } from '@aepkit/utils';
 
-const DEFAULTS = {
+export const DEFAULTS = {
   /** One-way streams that the peer may have open. */
   maxConcurrentUniStreams: 100,
   /** Two-way streams that the peer may have open. */

@@ -2,14 +2,14 @@ import { hkdfSync } from 'node:crypto';
 import { isIP } from 'node:net';
 import { hostname } from 'node:os';
 
-import { checkInteger } from '@aepkit/utils';
+import { checkInteger, checkOptionNames, type OptionNames } from '@aepkit/utils';
 import { errorCode } from '@aepkit/utils/files';
 
 import type { QuicConnection } from './connection.js';
 import { checkAlpn, Endpoint } from './endpoint.js';
 import { QuicError } from './errors.js';
 import type { Identity } from './identity.js';
-import { type Limits, toLimits } from './limits.js';
+import { DEFAULTS, type Limits, toLimits } from './limits.js';
 import { type Address, SECRET_BYTES } from './quinn.js';
 import { bindSocket } from './socket.js';
 
@@ -44,6 +44,17 @@ export interface ListenOptions extends Partial<Limits> {
   readonly onError?: ((error: QuicError) => void) | undefined;
 }
 
+const OPTIONS: OptionNames<ListenOptions> = {
+  address: true,
+  port: true,
+  alpn: true,
+  identity: true,
+  isTrusted: true,
+  onConnection: true,
+  onError: true,
+  ...DEFAULTS,
+};
+
 /** A listening server. */
 export interface QuicServer {
   /** The bound IP address. */
@@ -62,6 +73,7 @@ export interface QuicServer {
  * @throws RangeError if an option is invalid
  */
 export async function listen(options: ListenOptions): Promise<QuicServer> {
+  checkOptionNames('listen', options, OPTIONS);
   const { address = '127.0.0.1', port = 0, isTrusted } = options;
   if (isIP(address) === 0) throw new RangeError('address must be an IP address');
   checkInteger('port', port, 0, 65_535);

@@ -10,7 +10,14 @@ import {
   type WireEvent,
 } from '@aepkit/envelope';
 import { headOf } from '@aepkit/envelope/internal';
-import { defined, Fifo, resolveLimits, Wakeup } from '@aepkit/utils';
+import {
+  checkOptionNames,
+  defined,
+  Fifo,
+  type OptionNames,
+  resolveLimits,
+  Wakeup,
+} from '@aepkit/utils';
 
 import type { Replayed, ReplayHint } from './contracts.js';
 import { ReplayEvictedError } from './errors.js';
@@ -51,6 +58,16 @@ export interface FollowOptions {
    */
   readonly maxQueuedBytes?: number | undefined;
 }
+
+const OPTIONS: OptionNames<FollowOptions> = {
+  sessions: true,
+  signal: true,
+  live: true,
+  ...DEFAULT_LIMITS,
+};
+
+/** A binding's query can serve as the options. Its source applies the filter and the ceiling. */
+const QUERY = { ...OPTIONS, from: false, filter: false, capture: false };
 
 /** Losses are queued along with the Events, so that a marker never overtakes an earlier Event. */
 type LiveEntry = EventItem | { readonly type: 'missed'; readonly from: Position };
@@ -132,6 +149,7 @@ export class Follower implements AsyncIterableIterator<StreamItem> {
     followers: Set<Follower>,
     options: FollowOptions,
   ) {
+    checkOptionNames('follow', options, Object.hasOwn(options, 'from') ? QUERY : OPTIONS);
     this.#maxQueuedBytes = resolveLimits(options, DEFAULT_LIMITS).maxQueuedBytes;
     this.#followers = followers;
     this.#sessions = readSessions(options);

@@ -1,7 +1,9 @@
 import {
   checkLimit,
+  checkOptionNames,
   checkOptionsObject,
   defaultBufferBytes,
+  type OptionNames,
   type Resolved,
   resolveLimits,
 } from '@aepkit/utils';
@@ -60,11 +62,19 @@ export interface ReplayBufferOptions {
   readonly compact?: boolean | undefined;
 }
 
+const OPTIONS: OptionNames<ReplayBufferOptions> = {
+  copy: true,
+  maxEvictedSessions: true,
+  ...DEFAULT_LIMITS,
+  compact: false,
+};
+
 export type ResolvedOptions = Resolved<ReplayBufferOptions>;
 
 /** Applies the defaults. Throws a `RangeError` if a limit is invalid. */
 export function resolveOptions(options: ReplayBufferOptions): ResolvedOptions {
   checkOptionsObject(options, '{ perSession: 1000 }');
+  checkOptionNames('ReplayBuffer', options, OPTIONS);
   const maxEvictedSessions = options.maxEvictedSessions ?? DEFAULT_EVICTED_SESSIONS;
   return {
     ...resolveLimits(options, DEFAULT_LIMITS),

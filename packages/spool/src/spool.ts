@@ -1,4 +1,4 @@
-import { groupBy } from '@aepkit/utils';
+import { checkOptionNames, groupBy, type OptionNames } from '@aepkit/utils';
 import { errorCode } from '@aepkit/utils/files';
 
 import { appendLines, type AppendOutcome, type SpoolLine } from './append-lines.js';
@@ -7,6 +7,13 @@ import { withDrainLock } from './drain-lock.js';
 import { SpoolError, toSpoolError } from './errors.js';
 import { Folder, type SpoolOptions, totalOf } from './folder.js';
 import { fillReserve } from './reserve.js';
+
+const OPTIONS: OptionNames<SpoolOptions> = {
+  path: true,
+  fsync: true,
+  maxBytes: true,
+  maxLineBytes: true,
+};
 
 /** Current size of a spool. */
 export interface SpoolStats {
@@ -172,12 +179,9 @@ export class Spool {
  * await spool.drain(async (lines) => { await send(lines); });
  * ```
  */
-export async function openSpool({
-  path,
-  maxBytes = 67_108_864,
-  maxLineBytes = 1_048_576,
-  fsync = false,
-}: SpoolOptions): Promise<Spool> {
+export async function openSpool(options: SpoolOptions): Promise<Spool> {
+  checkOptionNames('openSpool', options, OPTIONS);
+  const { path, maxBytes = 67_108_864, maxLineBytes = 1_048_576, fsync = false } = options;
   if (path === '') throw new RangeError('path must not be empty');
   checkLimits({ maxBytes, maxLineBytes });
   const folder = new Folder({ path, maxBytes, maxLineBytes, fsync });

@@ -1,5 +1,12 @@
 import { createId } from '@aepkit/envelope';
-import { addListener, BoundedMap, checkLimit, fitToHeap } from '@aepkit/utils';
+import {
+  addListener,
+  BoundedMap,
+  checkLimit,
+  checkOptionNames,
+  fitToHeap,
+  type OptionNames,
+} from '@aepkit/utils';
 
 import { StreamError } from './errors.js';
 import type { Message } from './message.js';
@@ -107,6 +114,8 @@ export interface MemoryStreamOptions {
   readonly maxBytes?: number;
 }
 
+const OPTIONS: OptionNames<MemoryStreamOptions> = { id: true, maxEvents: true, maxBytes: true };
+
 /**
  * Creates an {@link EventStream} that keeps recent events in memory. Cursors have the form
  * `<id>:<sequence>` (C6), and are rejected once a later event has been evicted, so gaps never go
@@ -122,6 +131,7 @@ export interface MemoryStreamOptions {
 export function memoryStream(
   options: MemoryStreamOptions = {},
 ): EventStream & { append(message: Message, text?: string): StreamPosition } {
+  checkOptionNames('memoryStream', options, OPTIONS);
   const id = options.id ?? `stream_${createId()}`;
   const maxEvents = checkLimit('maxEvents', options.maxEvents ?? DEFAULT_MAX_EVENTS, 0);
   const maxBytes = checkLimit('maxBytes', options.maxBytes ?? DEFAULT_MAX_BYTES, 0);

@@ -1,4 +1,4 @@
-import { checkLimit, resolveLimits } from '@aepkit/utils';
+import { checkLimit, checkOptionNames, type OptionNames, resolveLimits } from '@aepkit/utils';
 
 import { type FilterLimits, resolveFilterLimits } from './compile-filter.js';
 import type { WireError } from './errors.js';
@@ -133,12 +133,33 @@ export interface ProducerOptions<I = unknown>
   readonly onIncident?: (incident: ProducerIncident) => void;
 }
 
+const OPTIONS: OptionNames<ProducerOptions> = {
+  stream: true,
+  modes: true,
+  rejectDowngrade: true,
+  retry: true,
+  canMatch: true,
+  authorize: true,
+  visible: true,
+  onMessage: true,
+  onIncident: true,
+  source: true,
+  lifetimeMs: true,
+  heartbeatMs: true,
+  maxMessageBytes: true,
+  maxFilterBytes: true,
+  maxValues: true,
+  maxSegments: true,
+  ...DEFAULT_LIMITS,
+};
+
 export type ProducerSettings = Required<Omit<ProducerOptions, 'onMessage'>> & {
   readonly onMessage: ProducerOptions['onMessage'];
   readonly retry: Required<RetryPolicy>;
 };
 
 export function resolveProducerOptions(options: ProducerOptions): ProducerSettings {
+  checkOptionNames('SubscriptionProducer', options, OPTIONS);
   const modes = DELIVERY_MODES.filter((mode) => options.modes?.includes(mode) ?? true);
   if (!modes.includes('best_effort')) {
     throw new RangeError(

@@ -18,6 +18,33 @@ export function checkOptionsObject(options: unknown, example: string): void {
 }
 
 /**
+ * Has every option of `T` as a key, so the compiler keeps it complete, and a table of defaults can
+ * be spread into it. An option that's `false` here is accepted, but never suggested.
+ */
+export type OptionNames<T> = Readonly<Record<keyof T, unknown>>;
+
+/**
+ * Refuses unknown options. Use it wherever ignoring one could open access, skip an approval, reveal
+ * content or lose Events.
+ *
+ * @param call the function's name, for the message
+ * @throws TypeError, or else the result of `toError`
+ */
+export function checkOptionNames(
+  call: string,
+  options: unknown,
+  names: Readonly<Record<string, unknown>>,
+  toError: (message: string) => Error = (message) => new TypeError(message),
+): void {
+  if (!isObject(options)) throw toError(`${call} takes its options as an object`);
+  for (const name of Object.keys(options)) {
+    if (Object.hasOwn(names, name)) continue;
+    const known = Object.keys(names).filter((each) => names[each] !== false);
+    throw toError(`unknown option "${name}": ${call} takes ${known.join(', ')}`);
+  }
+}
+
+/**
  * Validates a limit, where `Infinity` means "no limit".
  *
  * @param min the smallest valid value, 1 by default

@@ -1,10 +1,16 @@
-import { checkDuration, withResolvers } from '@aepkit/utils';
+import { checkDuration, checkOptionNames, withResolvers } from '@aepkit/utils';
 
 import { Endpoints } from './endpoints.js';
 import { WeidaError } from './errors.js';
 import { Inbox, type Messages } from './inbox.js';
 import { Message } from './message.js';
-import { DEFAULT_TIMEOUT_MS, resolveSettings, type ServeOptions, toGuarantees } from './options.js';
+import {
+  DEFAULT_TIMEOUT_MS,
+  resolveSettings,
+  SERVE_OPTIONS,
+  type ServeOptions,
+  toGuarantees,
+} from './options.js';
 import { Publisher } from './publisher.js';
 import { handleRequest, type RequestHandler } from './replier.js';
 import { Session } from './session.js';
@@ -22,6 +28,7 @@ export async function serve(
   addresses: string | readonly string[],
   options: ServeOptions = {},
 ): Promise<Server> {
+  checkOptionNames('serve', options, SERVE_OPTIONS);
   // A connection uses the weaker of the two offers, so offer the strongest ordering and let the
   // client decide. With `coalesce` that's `detect`, as `reassemble` would wait for dropped
   // messages.

@@ -2,7 +2,14 @@ import type { EndpointResponse } from '@aepkit/binding';
 import { assertOptions, ResponseError } from '@aepkit/binding/internal';
 import { AEP_VERSION, type Sendable } from '@aepkit/envelope';
 import { toWireEvents } from '@aepkit/envelope/internal';
-import { type Optional, resolveLimits, systemTimers, withDeadline } from '@aepkit/utils';
+import {
+  checkOptionNames,
+  type Optional,
+  type OptionNames,
+  resolveLimits,
+  systemTimers,
+  withDeadline,
+} from '@aepkit/utils';
 import {
   isWebPage,
   parseRetryAfter,
@@ -22,6 +29,14 @@ const LIMITS = {
 
 /** Options of {@link postEvents}. */
 export interface PostOptions extends RequestOptions, Optional<typeof LIMITS> {}
+
+const OPTIONS: OptionNames<PostOptions> = {
+  token: true,
+  headers: true,
+  signal: true,
+  fetch: true,
+  ...LIMITS,
+};
 
 /**
  * Sends Events in one POST (AEP-0003 §3.2), and resolves once the endpoint has accepted all of
@@ -45,6 +60,7 @@ export async function postEvents<const T>(
   options: PostOptions = {},
 ): Promise<void> {
   assertOptions('postEvents(url, events, { token })', options);
+  checkOptionNames('postEvents', options, OPTIONS);
   const target = requestUrl(url, options);
   const { requestTimeoutMs } = resolveLimits(options, LIMITS);
   const lines = toWireEvents(events).map(({ json }) => json);

@@ -1,5 +1,6 @@
 // `@aepkit/binding-weida/client`: the standard aepkit client over weida.
 import { createClient, type RequestClient, type RequestClientOptions } from '@aepkit/client/resume';
+import { checkOptionNames, type OptionNames } from '@aepkit/utils';
 import type { Identity } from '@aepkit/weida';
 
 import { toTarget } from './dial.js';
@@ -13,6 +14,25 @@ export interface WeidaClientOptions extends Omit<RequestClientOptions, 'token'> 
   /** The key that identifies this client at a `weida://` address. A Unix socket needs none. */
   readonly identity?: Identity | undefined;
 }
+
+const OPTIONS: OptionNames<WeidaClientOptions> = {
+  identity: true,
+  onRetry: true,
+  signal: true,
+  idleTimeoutMs: true,
+  maxSessions: true,
+  connectTimeoutMs: true,
+  maxMessageBytes: true,
+  minBackoffMs: true,
+  maxBackoffMs: true,
+  maxBatchEvents: true,
+  maxQueuedBytes: true,
+  maxBatchBytes: true,
+  requestTimeoutMs: true,
+  maxSeen: true,
+  maxAttempts: true,
+  maxRetryMs: true,
+};
 
 /**
  * Creates a client that sends Events as weida requests, and reads them as streamed replies. It
@@ -28,5 +48,6 @@ export interface WeidaClientOptions extends Omit<RequestClientOptions, 'token'> 
  * ```
  */
 export function connect(address: string, options: WeidaClientOptions = {}): RequestClient {
+  checkOptionNames('connect', options, OPTIONS);
   return createClient(weidaTransport(toTarget(address, options.identity)), options);
 }

@@ -2,7 +2,14 @@ import type { SubscribeRequest } from '@aepkit/binding';
 import { assertOptions, toStreamRequest } from '@aepkit/binding/internal';
 import type { Sendable } from '@aepkit/envelope';
 import { parseJson, SUPPORTED_VERSIONS, toWireEvents } from '@aepkit/envelope/internal';
-import { type Optional, resolveLimits, systemTimers, withResolvers } from '@aepkit/utils';
+import {
+  checkOptionNames,
+  type Optional,
+  type OptionNames,
+  resolveLimits,
+  systemTimers,
+  withResolvers,
+} from '@aepkit/utils';
 
 import { CLOSE_CODES } from '../close-codes.js';
 import { encodeFrame, type Frame } from '../frame.js';
@@ -23,6 +30,14 @@ const MAX_UNCONFIRMED_LENGTH = 16_777_216;
 
 /** Set a limit to `Infinity` to disable it. `pingIntervalMs` must not exceed `idleTimeoutMs`. */
 export type OpenSocketOptions = Optional<typeof SOCKET_LIMITS>;
+
+const OPTIONS: OptionNames<OpenSocketOptions> = { ...SOCKET_LIMITS };
+
+const SUBSCRIBE_OPTIONS: OptionNames<SubscribeRequest> = {
+  filter: true,
+  from: true,
+  capture: true,
+};
 
 /**
  * Says `hello` on a WebSocket of your own, and resolves once the endpoint has answered (AEP-0003
@@ -45,6 +60,7 @@ export async function openSocket(
   hello: ClientHello,
   options: OpenSocketOptions = {},
 ): Promise<OpenSocket> {
+  checkOptionNames('openSocket', options, OPTIONS);
   assertArguments(socket, hello);
   if ((socket.readyState ?? OPEN) > OPEN) {
     throw new SocketError('not-opened', 'the socket is closed');
@@ -170,6 +186,7 @@ export class OpenSocket implements AsyncIterable<SocketMessage>, AsyncDisposable
    */
   async subscribe(request: SubscribeRequest = {}): Promise<void> {
     assertOptions("subscribe({ from: 'all' })", request);
+    checkOptionNames('subscribe', request, SUBSCRIBE_OPTIONS);
     const { filter: text, from, capture } = toStreamRequest(request);
     const filter = text === undefined ? undefined : parseJson(text, { bigints: true });
     return this.#calls.call({

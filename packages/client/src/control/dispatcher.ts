@@ -6,7 +6,9 @@ import {
   after,
   BoundedMap,
   checkDuration,
+  checkOptionNames,
   defined,
+  type OptionNames,
   own,
   ownString,
   type Resolvers,
@@ -26,6 +28,14 @@ export interface DispatcherOptions extends CommandAuthor {
    */
   readonly ackWindowMs?: number | undefined;
 }
+
+const OPTIONS: OptionNames<DispatcherOptions> = {
+  source: true,
+  agent: true,
+  redact: true,
+  createId: true,
+  ackWindowMs: true,
+};
 
 /** A {@link CommandRequest} with expectations about the ack. */
 export interface SendRequest extends CommandRequest {
@@ -92,6 +102,7 @@ interface TrackedCommand {
  * ```
  */
 export function createDispatcher(options: DispatcherOptions): Dispatcher {
+  checkOptionNames('createDispatcher', options, OPTIONS);
   return new Dispatcher(options);
 }
 

@@ -11,8 +11,10 @@ import {
   after,
   BoundedMap,
   checkInteger,
+  checkOptionNames,
   isInstance,
   MAX_TIMER_MS,
+  type OptionNames,
   systemTimers,
 } from '@aepkit/utils';
 
@@ -123,6 +125,19 @@ export interface InboxOptions {
   readonly onIncident?: ((incident: InboxIncident) => void) | undefined;
 }
 
+const OPTIONS: OptionNames<InboxOptions> = {
+  accepts: true,
+  owns: true,
+  authorize: true,
+  decide: true,
+  createAck: true,
+  emit: true,
+  capture: true,
+  redact: true,
+  onIncident: true,
+  ackWindowMs: true,
+};
+
 /** Only the inbox itself can reject a command as `unsupported`. */
 type AnyDecision =
   | Decision
@@ -152,6 +167,7 @@ type Entry = { readonly ack: WireEvent; readonly at: number } | 'pending';
  */
 export function createInbox(options: InboxOptions): Inbox {
   assertOptions('createInbox({ accepts, decide })', options);
+  checkOptionNames('createInbox', options, OPTIONS);
   assertFunction('decide', options.decide);
   if (!Array.isArray(options.accepts)) {
     throw new TypeError("accepts must be a list, such as ['control.pause']");

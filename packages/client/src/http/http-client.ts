@@ -1,5 +1,5 @@
 import { assertOptions } from '@aepkit/binding/internal';
-import { defined } from '@aepkit/utils';
+import { checkOptionNames, defined, type OptionNames } from '@aepkit/utils';
 import type { FetchLike } from '@aepkit/utils/http';
 
 import type { AddressLookup } from '../address.js';
@@ -21,6 +21,30 @@ export type HttpClientOptions = ClientOptions &
     readonly credentials?: 'same-origin' | 'include' | 'omit' | undefined;
   };
 
+const OPTIONS: OptionNames<HttpClientOptions> = {
+  token: true,
+  headers: true,
+  signal: true,
+  endpoints: true,
+  fetch: true,
+  onRetry: true,
+  credentials: true,
+  maxSeen: true,
+  maxSessions: true,
+  minBackoffMs: true,
+  maxBackoffMs: true,
+  maxBatchEvents: true,
+  maxBatchBytes: true,
+  maxQueuedBytes: true,
+  maxAttempts: true,
+  maxRetryMs: true,
+  requestTimeoutMs: true,
+  idleTimeoutMs: true,
+  connectTimeoutMs: true,
+  maxMessageBytes: true,
+  maxUrlChars: true,
+};
+
 /**
  * Creates a client for the endpoint at a base URL. It sends by POST (AEP-0003 §3.2) and reads
  * Server-Sent Events (§3.3), so it only needs `fetch`. To send commands, use the WebSocket client.
@@ -39,6 +63,7 @@ export function connect(
   options: HttpClientOptions = {},
 ): RequestClient {
   assertOptions('connect(url, { token })', options, ['fetch', 'onRetry']);
+  checkOptionNames('connect', options, OPTIONS);
   const { credentials } = options;
   const fetch: FetchLike = (input, init) =>
     (options.fetch ?? globalThis.fetch)(input, { ...defined({ credentials }), ...init });

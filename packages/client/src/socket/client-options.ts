@@ -6,7 +6,9 @@ import type { JsonObject, WireEvent } from '@aepkit/envelope';
 import { SUPPORTED_VERSIONS } from '@aepkit/envelope/internal';
 import {
   backgroundTimers,
+  checkOptionNames,
   type Optional,
+  type OptionNames,
   type Resolved,
   resolveLimits,
   systemTimers,
@@ -129,6 +131,30 @@ export interface SocketClientOptions
   readonly webSocket?: WebSocketConstructor | undefined;
 }
 
+const OPTIONS: OptionNames<SocketClientOptions> = {
+  tokenIn: true,
+  role: true,
+  identity: true,
+  capabilities: true,
+  versions: true,
+  onCommand: true,
+  onStatus: true,
+  onRejected: true,
+  retryRejected: true,
+  unref: true,
+  webSocket: true,
+  token: true,
+  headers: true,
+  signal: true,
+  endpoints: true,
+  onRetry: true,
+  maxSeen: true,
+  maxSessions: true,
+  minBackoffMs: true,
+  maxBackoffMs: true,
+  ...LIMITS,
+};
+
 export type SocketClientSettings = SocketClientOptions &
   typeof LIMITS &
   Resolved<Pick<SocketClientOptions, 'role' | 'versions'>> & {
@@ -148,6 +174,7 @@ export function resolveClientOptions(
     'onRetry',
     'onStatus',
   ]);
+  checkOptionNames('connect', options, OPTIONS);
   const { versions = SUPPORTED_VERSIONS } = options;
   const limits = resolveLimits(options, LIMITS);
   const role = resolveRole(options);

@@ -1,9 +1,15 @@
 import { closedError } from '@aepkit/client/internal';
-import { resolveLimits } from '@aepkit/utils';
+import { checkOptionNames, resolveLimits } from '@aepkit/utils';
 import { bearer, endpointUrl } from '@aepkit/utils/http';
 
 import { ClientSubscription } from './client-subscription.js';
-import { type ClientOptions, LIMITS, type SubscribeOptions } from './options.js';
+import {
+  CLIENT_OPTIONS,
+  type ClientOptions,
+  LIMITS,
+  SUBSCRIBE_OPTIONS,
+  type SubscribeOptions,
+} from './options.js';
 
 /** A client for one producer. Supports `await using`. */
 export class SubscriptionClient implements AsyncDisposable {
@@ -26,6 +32,7 @@ export class SubscriptionClient implements AsyncDisposable {
    * @throws FilterError if the filter is invalid
    */
   subscribe(options: SubscribeOptions = {}): ClientSubscription {
+    checkOptionNames('subscribe', options, SUBSCRIBE_OPTIONS);
     const closeSignals = [this.#stop.signal, this.#options.signal];
     if (closeSignals.some((signal) => signal?.aborted)) throw closedError();
     const url = new URL(this.#url);
@@ -59,6 +66,7 @@ export class SubscriptionClient implements AsyncDisposable {
  * ```
  */
 export function connect(url: string | URL, options: ClientOptions = {}): SubscriptionClient {
+  checkOptionNames('connect', options, CLIENT_OPTIONS);
   return new SubscriptionClient(url, options);
 }
 

@@ -1,5 +1,6 @@
 import type { ResumeItem, SubscriptionStatus } from '@aepkit/client/resume';
 import type { Capture } from '@aepkit/envelope';
+import { type OptionNames } from '@aepkit/utils';
 
 import type { FilterSource } from '../filter.js';
 import type { DeliveryMode, Message } from '../message.js';
@@ -46,6 +47,13 @@ export interface ClientOptions extends Partial<Readonly<typeof LIMITS>> {
   /** Closes the client. */
   readonly signal?: AbortSignal | undefined;
 }
+
+export const CLIENT_OPTIONS: OptionNames<ClientOptions> = {
+  token: true,
+  headers: true,
+  signal: true,
+  ...LIMITS,
+};
 
 /** Keeps a cursor across restarts. */
 export interface CursorStore {
@@ -99,6 +107,17 @@ export interface SubscribeOptions {
    */
   readonly onStatus?: (status: SubscriptionStatus) => void;
 }
+
+export const SUBSCRIBE_OPTIONS: OptionNames<SubscribeOptions> = {
+  filter: true,
+  delivery: true,
+  from: true,
+  capture: true,
+  live: true,
+  cursorStore: true,
+  signal: true,
+  onStatus: true,
+};
 
 /**
  * Why a connection ended.

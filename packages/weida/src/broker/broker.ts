@@ -1,7 +1,15 @@
 // A queue delivers each message to one consumer that has credit. The consumer responds with a
 // progress report, and the message is settled when that report ends: it's removed if it reached the
 // Processed level, and redelivered otherwise. Producers can request a report from the queue, too.
-import { after, backgroundTimers, checkInteger, checkLimit, MAX_TIMER_MS } from '@aepkit/utils';
+import {
+  after,
+  backgroundTimers,
+  checkInteger,
+  checkLimit,
+  checkOptionNames,
+  MAX_TIMER_MS,
+  type OptionNames,
+} from '@aepkit/utils';
 import { type DataFrame, LEVEL, type Uint } from '@aepkit/weida-codec';
 
 import { ByteBudget, MESSAGE_OVERHEAD_BYTES } from '../byte-budget.js';
@@ -43,6 +51,13 @@ export interface QueueOptions {
    */
   readonly deadLetters?: string | undefined;
 }
+
+const QUEUE_OPTIONS: OptionNames<QueueOptions> = {
+  deadLetters: true,
+  maxQueuedBytes: true,
+  redeliveryDelayMs: true,
+  maxAttempts: true,
+};
 
 /**
  * In-memory queues on a server. An accepted message is kept until it's processed or the server
@@ -139,6 +154,7 @@ class Queue implements Endpoint {
     options: QueueOptions,
     findQueue: (path: string) => Queue | undefined,
   ) {
+    checkOptionNames('a queue', options, QUEUE_OPTIONS);
     const { maxQueuedBytes = DEFAULT_QUEUE_BYTES, deadLetters } = options;
     const { redeliveryDelayMs = DEFAULT_REDELIVERY_DELAY_MS, maxAttempts = Infinity } = options;
     this.#endpoints = endpoints;

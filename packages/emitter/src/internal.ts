@@ -1,0 +1,1 @@
+export { SHARED_OPTIONS } from './options.js';
