@@ -51,7 +51,15 @@ export function parseQuicAddress(address: string): QuicAddress {
 
 /** The limits of weida §10 have the same names in QUIC. */
 const toQuicLimits = (settings: Settings): Limits => ({
-  ...settings,
+  maxConcurrentUniStreams: settings.maxConcurrentUniStreams,
+  maxConcurrentBidiStreams: settings.maxConcurrentBidiStreams,
+  streamReceiveWindowBytes: settings.streamReceiveWindowBytes,
+  connectionReceiveWindowBytes: settings.connectionReceiveWindowBytes,
+  idleTimeoutMs: settings.idleTimeoutMs,
+  keepAliveMs: settings.keepAliveMs,
+  maxConnections: settings.maxConnections,
+  maxHandshakes: settings.maxHandshakes,
+  retryAboveHandshakes: settings.retryAboveHandshakes,
   handshakeTimeoutMs: settings.helloTimeoutMs,
 });
 
