@@ -11,14 +11,17 @@ import {
 import { validateSubject } from './check-input.js';
 import type { RunScope } from './current-run.js';
 import type { AnyEmission } from './draft.js';
-import type { Decision, Session } from './emission.js';
+import type { Decision, Question } from './emission.js';
 import { EmitterError } from './errors.js';
+import { deniedError } from './questions.js';
 import type { ToolCall, ToolQuestion } from './run-types.js';
 
 const QUESTION_OPTIONS: OptionNames<ToolQuestion> = { prompt: true, signal: true, timeoutMs: true };
 
 /** The parts of a session that a call needs. */
-export interface CallHost extends Pick<Session, 'ask'> {
+export interface CallHost {
+  /** Like `session.ask`, but resolves with any decision. */
+  requestDecision(question: Question): Promise<Decision>;
   /** Tells the developer why a call was denied without anyone being asked. */
   onUnasked(error: unknown): void;
 }
@@ -91,7 +94,7 @@ export class OwnedCall implements ToolCall {
 
     // `tool.denied` is for rules. A person's refusal is in `attention.answered` (AEP-0002 §4.1).
     if (decision.outcome !== 'answered') deny();
-    const error = new EmitterError('denied', formatDenial(name, decision));
+    const error = deniedError(name, decision);
     this.#end('tool.failed', { error: { type: 'denied', message: error.message } });
     throw error;
   }
@@ -101,7 +104,7 @@ export class OwnedCall implements ToolCall {
     try {
       const { prompt, ...options } = typeof question === 'string' ? { prompt: question } : question;
       checkOptionNames('call.ask', options, QUESTION_OPTIONS);
-      return await this.#host.ask({
+      return await this.#host.requestDecision({
         ...options,
         ...defined({ subject: this.#subject, cause: this.#requestedId }),
         prompt: prompt ?? formatPermissionPrompt(this.#identity.tool.name, this.#args),
@@ -169,11 +172,4 @@ function losslessReplacer(_name: string, value: unknown): unknown {
   // Reading an iterator would use it up before the tool gets it.
   if ('next' in value) throw new TypeError('an iterator can only be read once');
   return [...(value as Iterable<unknown>)];
-}
-
-function formatDenial(name: string, { outcome, text, detail }: Decision): string {
-  if (detail !== undefined) return `nobody could allow ${name}: ${detail}`;
-  if (outcome === 'timeout') return `nobody allowed ${name} in time`;
-  if (outcome === 'dismissed') return `the request to run ${name} was withdrawn`;
-  return text === undefined ? `the user denied ${name}` : `the user denied ${name}: ${text}`;
 }

@@ -189,16 +189,22 @@ export interface Session {
   /** Starts a turn that you end yourself, for example from the callbacks of a framework. */
   startRun(options?: string | RunOptions): Run;
   /**
-   * Asks a person, and resolves with their decision. Passing a string asks for permission, with the
-   * options `allow` and `deny`. In a stopped turn or session, every question is `dismissed`.
+   * Asks a person for permission, and rejects unless they allow it. A question with its own
+   * `options` or `fields`, or of another `kind`, resolves with any decision. In a stopped turn or
+   * session, every question is `dismissed`.
    *
-   * @throws {@link EmitterError} `cannot-ask` if no answer can arrive, `undelivered` if the
-   * question can't be sent, or any error from `emit`
+   * @throws {@link EmitterError} `denied`, with the {@link Decision} as its `cause`, if a
+   * permission is denied, times out or is dismissed; `cannot-ask` if no answer can arrive;
+   * `undelivered` if the question can't be sent; or any error from `emit`
    *
    * @example
    * ```ts
-   * const { option } = await session.ask('Delete the old backups?');
-   * if (option === 'allow') deleteBackups();
+   * try {
+   *   await session.ask('Delete the old backups?');
+   *   deleteBackups();
+   * } catch (error) {
+   *   if (!(error instanceof EmitterError && error.code === 'denied')) throw error;
+   * }
    * ```
    */
   ask(question: string | Question): Promise<Decision>;

@@ -69,7 +69,7 @@ const MAX_BACKOFF_MS = 2000;
  * ```ts
  * const emitter = createLocalEmitter({ agent: 'night-shift' });
  * const session = await emitter.session();
- * const { option } = await session.ask('Delete the old backups?');
+ * const { text } = await session.ask({ prompt: 'Which branch?', kind: 'input' });
  * ```
  */
 export function createLocalEmitter(options: LocalEmitterOptions): Emitter {

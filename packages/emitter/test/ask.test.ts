@@ -9,7 +9,7 @@ import {
 } from '../src/index.js';
 import { SESSION_COMMANDS } from '../src/options.js';
 import { target } from './command-target.js';
-import { faults, redactorOf } from './support.js';
+import { denialOf, faults, redactorOf } from './support.js';
 
 afterEach(() => {
   vi.useRealTimers();
@@ -31,9 +31,9 @@ async function agent(options: Partial<EmitterOptions> = {}) {
   return { ...program, send, answer, results };
 }
 
-it('ask offers allow and deny, stays open after an invalid answer, and returns the valid one', async () => {
+it('ask offers allow and deny, stays open after an invalid answer, and rejects after Deny', async () => {
   const { session, answer, events, results } = await agent();
-  const decision = session.ask('May I?');
+  const decision = denialOf(session.ask('May I?'));
   await answer('wrong', { option: 'maybe' });
   await answer('right', { option: 'deny', text: 'not today' });
 
@@ -55,7 +55,8 @@ it.each([
   'at %s, a question with a secret can be allowed only if all of it is shown',
   async (attention, shownIn, option) => {
     const { session, answer, events } = await agent({ ceilings: { attention } });
-    const decision = session.ask('Run API_TOKEN=a8Kq2LmZ9xTw4Rv7 ./deploy?');
+    const asking = session.ask('Run API_TOKEN=a8Kq2LmZ9xTw4Rv7 ./deploy?');
+    const decision = option === 'allow' ? asking : denialOf(asking);
     await answer('first', { option: 'allow' });
     if (session.openRequests.length > 0) await answer('second', { option: 'deny' });
 
@@ -64,9 +65,33 @@ it.each([
   },
 );
 
+it.each([{}, { kind: 'permission' }] as const)(
+  'the code after ask(%j) never runs on Deny',
+  async (more) => {
+    const { session, answer } = await agent();
+    const refund = vi.fn();
+    const result = session.ask({ prompt: 'Refund?', ...more }).then(refund, String);
+    await answer('c', { option: 'deny', text: 'too late' });
+    expect(await result).toContain('the user denied the action: too late');
+    expect(refund).not.toHaveBeenCalled();
+  },
+);
+
+it.each([
+  { kind: 'input' },
+  { options: [{ id: 'deny', label: 'No' }] },
+  { kind: 'permission', options: [{ id: 'deny', label: 'No' }] },
+  { fields: [{ id: 'name', type: 'string', label: 'Name' }] },
+] as const)('a question with %j resolves without an Allow', async (more) => {
+  const { session } = await agent();
+  const decision = session.ask({ prompt: 'Which?', ...more });
+  session.end();
+  expect(await decision).toEqual({ outcome: 'dismissed' });
+});
+
 it('an unrelated Event whose subject is the request does not end ask', async () => {
   const { session, answer } = await agent();
-  const decision = session.ask('May I?');
+  const decision = denialOf(session.ask('May I?'));
   const [subject = ''] = session.openRequests;
   session.emit('x.acme.attention.reminded', { subject, data: { answer: { option: 'allow' } } });
   await answer('real', { option: 'deny' });
@@ -85,7 +110,9 @@ it('ask returns the values of a form, also if the ceiling removes them from the 
 
 it('ask closes its question after its time, and rejects a late answer', async () => {
   const { session, send, events, results } = await agent();
-  expect(await session.ask({ prompt: 'May I?', timeoutMs: 1 })).toEqual({ outcome: 'timeout' });
+  expect(await denialOf(session.ask({ prompt: 'May I?', timeoutMs: 1 }))).toEqual({
+    outcome: 'timeout',
+  });
   await send('attention.respond', 'late', {
     subject: events()[0]?.id,
     data: { answer: { option: 'allow' } },
@@ -96,7 +123,7 @@ it('ask closes its question after its time, and rejects a late answer', async ()
 it.each(['signal', 'end', 'release', 'close'] as const)('%s dismisses a question', async (way) => {
   const { emitter, session, events } = await agent();
   const controller = new AbortController();
-  const decision = session.ask({ prompt: 'May I?', signal: controller.signal });
+  const decision = denialOf(session.ask({ prompt: 'May I?', signal: controller.signal }));
   if (way === 'signal') controller.abort();
   else if (way === 'close') await emitter.close();
   else session[way]();
@@ -173,7 +200,7 @@ it('a session is paused only when its program waits, and continues after resume 
 
 it('a cancel aborts the signal, ends a pause and all questions, and causes the end [C-058]', async () => {
   const { session, send, deliver, results } = await agent();
-  const decision = session.ask('May I?');
+  const decision = denialOf(session.ask('May I?'));
   await send('pause', 'p');
   const paused = session.resumed();
   await send('cancel', 'c', { data: { scope: 'session', reason: 'enough' } });
@@ -181,7 +208,7 @@ it('a cancel aborts the signal, ends a pause and all questions, and causes the e
 
   expect(session.signal.reason).toMatchObject({ name: 'AbortError', message: 'enough' });
   expect(await decision).toEqual({ outcome: 'dismissed' });
-  expect(await session.ask('And now?')).toEqual({ outcome: 'dismissed' });
+  expect(await denialOf(session.ask('And now?'))).toEqual({ outcome: 'dismissed' });
   session.end();
   await deliver();
   expect(results('c')).toEqual(['cancelling', 'session.ended']);
@@ -229,7 +256,7 @@ it.each([
     redactor: createRedactor({ secretValues: ['open sesame'] }),
   });
   session.startRun('DB_PASSWORD=tiger-42-Zq9');
-  void session.ask(`Send ${text} to kim@example.com?`);
+  void denialOf(session.ask(`Send ${text} to kim@example.com?`));
   await answer('c1', { option: 'allow' });
   expect(events().at(-1)?.type).toBe('control.rejected');
   expect(JSON.stringify(events())).not.toContain(secret);

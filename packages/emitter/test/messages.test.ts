@@ -2,6 +2,7 @@ import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 
 import type { EmitterOptions } from '../src/index.js';
 import { agent } from './command-target.js';
+import { denialOf } from './support.js';
 
 const SECRET = `ghp_${'a1B2c3'.repeat(6)}`;
 
@@ -50,7 +51,7 @@ it.each([
 
 it.each<[string, (answer: Answer) => unknown]>([
   ['tool.requested', ({ run }) => run.startTool('find', {})],
-  ['attention.requested', ({ run, session }) => run.enter(() => session.ask('May I?'))],
+  ['attention.requested', ({ run, session }) => run.enter(() => denialOf(session.ask('May I?')))],
 ])('text before and after %s makes two messages', async (type, interrupt) => {
   const answer = await startAnswer(['a', 'b']);
   interrupt(answer);

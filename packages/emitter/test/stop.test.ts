@@ -4,7 +4,7 @@ import { describe, expect, it, vi } from 'vitest';
 
 import type { Run } from '../src/index.js';
 import { agent, target } from './command-target.js';
-import { faults } from './support.js';
+import { denialOf, faults } from './support.js';
 
 const errorOf = (result: Promise<unknown>) => result.catch((error: unknown) => error);
 const stopOf = ({ id }: Run) => ({ run: id, data: { scope: 'run' } });
@@ -63,8 +63,8 @@ describe.each<[string, (turn: Turn) => unknown, object]>([
     const execute = vi.fn();
     const deep = () =>
       Promise.all([
-        turn.session.ask('Sure?'),
-        other.session.ask('Really?'),
+        denialOf(turn.session.ask('Sure?')),
+        denialOf(other.session.ask('Really?')),
         errorOf(other.session.run('Help', (run) => run.tool('A', {}, execute, { ask: true }))),
       ]);
     const result = turn.run.subagent('billing', 'Check', (subagent) =>
@@ -122,15 +122,17 @@ it('a stop of a run that is emitted by hand touches no other turn', async () => 
   const asking = session.run('Go', (run) => run.tool('A', {}, () => 1, { ask: true }));
   await answer({ option: 'allow' });
   expect(await asking).toBe(1);
-  expect(await session.ask({ prompt: 'Sure?', run: 'r1' })).toEqual({ outcome: 'dismissed' });
+  expect(await denialOf(session.ask({ prompt: 'Sure?', run: 'r1' }))).toEqual({
+    outcome: 'dismissed',
+  });
 });
 
 it('ending a run by hand withdraws its questions, now and later', async () => {
   const { session } = await agent();
   session.emit('run.started', { run: 'r1' });
-  const before = session.ask({ prompt: 'Sure?', run: 'r1' });
+  const before = denialOf(session.ask({ prompt: 'Sure?', run: 'r1' }));
   session.emit('run.finished', { run: 'r1' });
-  const after = session.ask({ prompt: 'And now?', run: 'r1' });
+  const after = denialOf(session.ask({ prompt: 'And now?', run: 'r1' }));
   expect([await before, await after]).toEqual([{ outcome: 'dismissed' }, { outcome: 'dismissed' }]);
 });
 

@@ -113,3 +113,12 @@ export async function drained(transport: Required<Omit<Transport, 'fork'>>): Pro
   });
   return transport.pending() === 0;
 }
+
+/** Returns the decision of a permission, which must reject with `denied`. */
+export function denialOf(asking: Promise<unknown>): Promise<unknown> {
+  return asking.then(
+    () => 'it resolved',
+    (error: unknown) =>
+      error instanceof EmitterError && error.code === 'denied' ? error.cause : error,
+  );
+}

@@ -44,14 +44,17 @@ it.each<[string, ServerOptions]>([
 ])('emitters share aep.transport beside %s, and each gets its own answer', async (_, options) => {
   const { client, startAgent, answer } = await start(options);
   const [first, second] = [await startAgent(), await startAgent()];
-  const answers = [first.session.ask('May I?'), second.session.ask('May I?')];
+  const answers = [
+    first.session.ask('May I?'),
+    second.session.ask('May I?').catch((error: unknown) => error),
+  ];
 
   await answer(first.session.name, 'allow');
   expect(await answers[0]).toMatchObject({ option: 'allow' });
   await first.emitter.close();
   expect(await client.roster()).toMatchObject([{ session: second.session.name, agent: 'a' }]);
   await answer(second.session.name, 'deny');
-  expect(await answers[1]).toMatchObject({ option: 'deny' });
+  expect(await answers[1]).toMatchObject({ code: 'denied' });
 });
 
 it('an emitter on aep.transport can be stopped, unless it accepts nothing', async () => {

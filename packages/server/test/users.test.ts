@@ -35,7 +35,7 @@ async function start(options: ServerOptions = { login }) {
     });
     onTestFinished(() => client.close());
     const session = await emitter.session({ prefix: `acme/${name}` });
-    void session.ask('May I?');
+    session.ask('May I?').catch(() => undefined);
     async function find(type: string): Promise<AepEvent> {
       const filter = { session: session.name, type };
       for await (const event of client.subscribe({ from: 'all', filter })) return event;

@@ -46,12 +46,18 @@ function waitFor(type: string, agent = 'night-shift'): Promise<{ id: string; ses
   }, PATIENT);
 }
 
-it('the program that asks gets the answer of a person, without a token or an address', async () => {
-  const program = run(asking);
-  const { id } = await waitFor('attention.requested');
-  expect(await aep.call(['inbox', 'answer', id, '--option', 'allow'])).toMatchObject({ code: 0 });
-  expect(await program.exit).toMatchObject({ code: 0, stdout: 'Deleting them.\n', stderr: '' });
-});
+it.each([
+  ['allow', 'Deleting them.\n'],
+  ['deny', 'Keeping them.\n'],
+])(
+  'the program that asks gets the %s of a person, without a token or an address',
+  async (option, stdout) => {
+    const program = run(asking.replace('night-shift', option));
+    const { id } = await waitFor('attention.requested', option);
+    expect(await aep.call(['inbox', 'answer', id, '--option', option])).toMatchObject({ code: 0 });
+    expect(await program.exit).toMatchObject({ code: 0, stdout, stderr: '' });
+  },
+);
 
 it('the program that works ends its turn and its session after aep stop', async () => {
   // It must not finish first on a busy machine.

@@ -69,7 +69,7 @@ it('a program finds the collector, asks, and gets the decision of the owner', as
 it('the agent key is private, and can neither answer, read, become the owner nor add to a session of hooks', async () => {
   needs('file modes');
   const session = await openSession();
-  const decision = session.ask('May I?');
+  const decision = session.ask('May I?').catch((error: unknown) => (error as Error).cause);
   const { token } = await readKey();
   expect(await respond(session, { option: 'allow' }, token)).toMatchObject({
     type: 'rejected',

@@ -216,7 +216,7 @@ describe('in Chromium', () => {
     await page.addScriptTag({ type: 'module', content: outputFiles[0]!.text });
 
     for (const name of ['Allow', 'Deny']) {
-      const answer = session.ask(`${name} this?`);
+      const answer = session.ask(`${name} this?`).catch((error: unknown) => (error as Error).cause);
       await page.getByText(`${name} this?`).getByRole('button', { name }).click();
       expect(await answer).toMatchObject({ option: name.toLowerCase() });
     }

@@ -139,8 +139,7 @@ export async function runFaults(kind: Kind, seed: number): Promise<typeof FLAWLE
           () => session.openRequests.length === 0,
         ),
       );
-    const [answer] = await Promise.all([decision, answering]);
-    if (answer && answer.option !== 'allow') throw new Error('a request ended without its answer');
+    await Promise.all([decision, answering]);
     const pause = buildWire({
       id: createId(),
       type: 'control.pause',

@@ -25,7 +25,9 @@ async function start() {
   onTestFinished(async () => void (await emitter.close({ timeoutMs: 0 })));
   const session = await emitter.session();
   const run = session.startRun();
-  const decision = session.ask({ prompt: 'Refund?', run: run.id });
+  const decision = session
+    .ask({ prompt: 'Refund?', run: run.id })
+    .catch((error: unknown) => (error as Error).cause);
 
   function openTab() {
     const client = connect(endpoint.url, { token });
