@@ -1,6 +1,6 @@
 // Decides which calls need a person's approval, from `ask` and from the app's own rules.
 import type { ToolOptions, ToolQuestion } from '@aepkit/emitter';
-import { isObject, own } from '@aepkit/utils';
+import { isPlainObject, own } from '@aepkit/utils';
 import {
   asSchema,
   type InferSchema,
@@ -167,8 +167,11 @@ export function refuseProviderApprovals(messages: readonly ModelMessage[]): void
 /** @throws TypeError for a mistake that would let a tool run without approval */
 export function validateApproval(options: ApprovalOptions, tools: ToolSet | undefined): void {
   const { ask = false, toolApproval = {} } = options;
-  if (typeof toolApproval !== 'function' && !isObject(toolApproval)) {
+  if (typeof toolApproval !== 'function' && !isPlainObject(toolApproval)) {
     throw new TypeError('toolApproval must be a function, or an object with a rule for each tool');
+  }
+  if (typeof toolApproval !== 'function' && tools !== undefined) {
+    for (const name of Object.keys(toolApproval)) assertTool('toolApproval', name, tools);
   }
   if (typeof ask === 'boolean' || typeof ask === 'function') return;
   const isList: boolean = Array.isArray(ask);
@@ -177,15 +180,18 @@ export function validateApproval(options: ApprovalOptions, tools: ToolSet | unde
   }
   if (tools === undefined) return;
   for (const name of ask) {
-    if (!Object.hasOwn(tools, name)) {
-      throw new TypeError(
-        `ask names "${name}", but the tools are: ${Object.keys(tools).join(', ')}`,
-      );
-    }
+    assertTool('ask', name, tools);
     if (tools[name]?.execute === undefined) {
       throw new TypeError(
         `ask names "${name}", which has no execute function. The provider or the browser runs it, so a denial couldn't stop it`,
       );
     }
   }
+}
+
+function assertTool(option: string, name: string, tools: ToolSet): void {
+  if (Object.hasOwn(tools, name)) return;
+  throw new TypeError(
+    `${option} names "${name}", but the tools are: ${Object.keys(tools).join(', ')}`,
+  );
 }

@@ -153,6 +153,22 @@ describe.each(FUNCTIONS)('%s', (_, generate) => {
       expect(warnings[0]).toContain(fix);
     });
 
+    it.each<[string, object, string]>([
+      [
+        'is misspelled',
+        { refunds: 'denied' },
+        'toolApproval names "refunds", but the tools are: refund',
+      ],
+      ['is in a Map', new Map([['refund', 'denied']]), 'an object with a rule for each tool'],
+    ])('never runs if its rule %s', async (_, rules, message) => {
+      const { session } = await openSession();
+      const { spy, settings } = refunding();
+      const run = async () =>
+        start({ ...settings, ...observe({ session, toolApproval: rules as never }) });
+      await expect(run).rejects.toThrow(message);
+      expect(spy).not.toHaveBeenCalled();
+    });
+
     it('never runs if ask has a stale name', async () => {
       const { session } = await openSession();
       const { spy, settings } = refunding();
