@@ -1,6 +1,6 @@
 // What every client takes from its caller, so that a value means the same in all of them.
 import type { Capture, EventFilter, JsonObject, PositionInput } from '@aepkit/envelope';
-import { errorMessage, ignoreErrors, isObject } from '@aepkit/utils';
+import { errorMessage, ignoreErrors, isInstance, isObject, isPlainObject } from '@aepkit/utils';
 
 import { parseFrom } from './interest.js';
 import type { StreamRequest } from './transport.js';
@@ -8,7 +8,7 @@ import type { StreamRequest } from './transport.js';
 /** What to subscribe to (AEP-0003 §6.5). */
 export interface SubscribeRequest {
   /**
-   * An attr-match filter, or its JSON.
+   * An attr-match filter, or its JSON. A member that's `undefined` is a `TypeError`.
    * @defaultValue all Events
    */
   readonly filter?: EventFilter | JsonObject | string | undefined;
@@ -35,9 +35,33 @@ export function toStreamRequest({ filter, from, capture }: SubscribeRequest): St
 
 function toFilterText(filter: SubscribeRequest['filter']): string | undefined {
   if (filter === undefined) return undefined;
-  const text = typeof filter === 'string' ? filter : JSON.stringify(filter);
-  if (isObject(ignoreErrors((): unknown => JSON.parse(text)))) return text;
+  if (isPlainObject(filter)) return encodeFilter(filter, 'filter');
+  if (typeof filter === 'string' && isObject(ignoreErrors((): unknown => JSON.parse(filter)))) {
+    return filter;
+  }
+  if (isInstance(filter, Promise)) throw new TypeError('filter is a promise. Await it first');
   throw new TypeError("filter must be an object such as { type: 'tool.*' }, or its JSON");
+}
+
+/** `JSON.stringify` would drop what it can't express, and the filter would then match more. */
+function encodeFilter(value: unknown, path: string): string {
+  if (value === undefined) {
+    throw new TypeError(`${path} is undefined. To match any value, leave it out`);
+  }
+  if (typeof value === 'bigint') return String(value);
+  if (Array.isArray(value)) {
+    return `[${Array.from(value, (each, index) => encodeFilter(each, `${path}[${index}]`)).join()}]`;
+  }
+  if (isPlainObject(value)) {
+    const members = Object.getOwnPropertyNames(value).map(
+      (name) => `${JSON.stringify(name)}:${encodeFilter(value[name], `${path}.${name}`)}`,
+    );
+    return `{${members.join()}}`;
+  }
+  if (value === null || ['string', 'number', 'boolean'].includes(typeof value)) {
+    return JSON.stringify(value);
+  }
+  throw new TypeError(`${path} must be a string, an integer, a boolean or a list of them`);
 }
 
 function toFrom(from: SubscribeRequest['from']): StreamRequest['from'] {

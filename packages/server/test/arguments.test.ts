@@ -70,6 +70,12 @@ describe.each<[string, (url: string) => Client | Promise<Client>]>([
     return open(await aep.listen('0'));
   }
 
+  it('a filter with an undefined value is an error', async () => {
+    const client = await start();
+    const read = async () => client.read({ filter: { session: undefined as never } });
+    await expect(read).rejects.toThrow('filter.session is undefined');
+  });
+
   it.each<[string, SubscribeRequest]>([
     ['a position needs no epoch', { from: [{ session: 's', seq: 0 }] }],
     ['a filter can be JSON', { from: 'all', filter: '{"id":"wanted"}' }],

@@ -86,6 +86,14 @@ export function compileFilter(value: unknown, options: CompileOptions = {}): Fil
       `a filter must be JSON with at most ${MAX_DEPTH} levels`,
     );
   }
+  // Serializing drops a field that's `undefined` or a function, which would broaden it too.
+  const dropped = FILTER_FIELDS.find(
+    (field) => field in value && ['undefined', 'function', 'symbol'].includes(typeof value[field]),
+  );
+  if (dropped !== undefined) {
+    const message = `${dropped} must be a string or a list, not ${typeof value[dropped]}. To match any value, leave it out`;
+    throw new FilterError('invalid-value', `$.${dropped}`, message);
+  }
   return parseFilter(text, options);
 }
 

@@ -202,3 +202,17 @@ describe('a lenient filter', () => {
     );
   });
 });
+
+it.each([undefined, () => 'kim'])(
+  'a field that is %o is refused, instead of matching everyone',
+  (value) => {
+    expect(() => compileFilter({ types: '*', session_id: value })).toThrow(
+      /session_id.*leave it out/,
+    );
+  },
+);
+
+it('an option or an unknown field of a filter may be undefined', () => {
+  const { source } = compileFilter({ types: '*', from_cursor: undefined, note: undefined });
+  expect(source).toEqual({ types: '*' });
+});

@@ -40,6 +40,12 @@ function newSession() {
 }
 
 describe.each(Object.entries(CLIENTS))('the %s client', (_, connect) => {
+  it('refuses a filter with an undefined value', async () => {
+    await using client = connect({});
+    const filter = { session: undefined as never };
+    expect(() => client.subscribe({ filter })).toThrow('filter.session is undefined');
+  });
+
   it('retries a failed send, reports the retry, and keeps the order of calls', async () => {
     const { event, stored } = newSession();
     const onRetry = vi.fn();
