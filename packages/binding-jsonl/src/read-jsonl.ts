@@ -7,10 +7,11 @@ export type ByteSource =
 
 /** A large chunk is read in steps of this size, so that it doesn't produce a long list of items. */
 const STEP_BYTES = 65_536;
+const LINE_FEED = 0x0a;
 
 /**
- * Reads JSONL from a stream or another source; see {@link JsonlReader}. If the last line has no
- * line feed, the last item is a `tail`.
+ * Reads JSONL from a stream or another source; see {@link JsonlReader}. A last line without a line
+ * feed is an `event` if it's a valid one, and otherwise a `tail`.
  *
  * Errors from the source are passed on.
  *
@@ -38,7 +39,11 @@ export async function* readJsonl(
     }
   }
   const tail = reader.tail();
-  if (tail !== undefined) yield tail;
+  if (tail === undefined) return;
+  // A truncated Event is never valid JSON, so one that parses only lacks its line feed.
+  const items = reader.push(Uint8Array.of(LINE_FEED));
+  if (items.at(-1)?.type === 'event') yield* items.map((item) => ({ ...item, end: tail.end }));
+  else yield tail;
 }
 
 function checkSource(source: unknown): void {

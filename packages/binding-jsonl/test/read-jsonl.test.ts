@@ -1,6 +1,6 @@
 import { Readable } from 'node:stream';
 
-import { buildSession } from '@aepkit/testkit';
+import { buildSession, buildWire } from '@aepkit/testkit';
 import { describe, expect, it } from 'vitest';
 
 import { type ByteSource, type JsonlItem, readJsonl } from '../src/reader.js';
@@ -81,4 +81,15 @@ it.each<[string, unknown]>([
   ['single bytes', text],
 ])('readJsonl rejects a source of %s', async (_, source) => {
   await expect(all(source as ByteSource)).rejects.toThrow('Uint8Array');
+});
+
+it('readJsonl yields a last Event without a line feed, but no part of one', async () => {
+  const { json } = buildWire();
+  const bytes = Buffer.from(`${json}\n${json}`);
+  const start = bytes.indexOf('\n') + 1;
+  for (let end = start + 1; end <= bytes.length; end += 1) {
+    const last = end === bytes.length ? { type: 'event', json } : { type: 'tail' };
+    const items = await Array.fromAsync(readJsonl([bytes.subarray(0, end)]));
+    expect(items).toMatchObject([{ type: 'event' }, { ...last, line: 2, start, end }]);
+  }
 });
