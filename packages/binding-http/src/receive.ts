@@ -7,6 +7,7 @@ import type {
   RouteRequest,
 } from '@aepkit/binding';
 import {
+  assertAccepted,
   assertFunction,
   assertOptions,
   callbackFailure,
@@ -50,7 +51,8 @@ const budgets = new Map<number, FairBudget>();
  *
  * `handle` is called once, and only if every Event is valid. The sender gets 202 when it resolves.
  * If it throws a `RouteError`, that becomes the response. Any other error becomes a 503, after
- * which senders retry, so expect the same `source` and `id` again.
+ * which senders retry, so expect the same `source` and `id` again. Returning an error, or a
+ * `Response` that isn't OK, counts as a failure too.
  *
  * If a body parser has already read the body, the sender gets a 500 with `body-consumed`, and the
  * error also goes to `onError`.
@@ -76,7 +78,7 @@ export async function receiveEvents(
   async function store(events: WireEvent[]): Promise<void> {
     refuseCommands(events);
     try {
-      await handle(events);
+      assertAccepted(await handle(events));
     } catch (error) {
       throw callbackFailure(error, options);
     }

@@ -84,6 +84,19 @@ it("the callback's RouteError becomes the response, and isn't reported", async (
   expect(onError).not.toHaveBeenCalled();
 });
 
+it.each([
+  ['a 403', 503, new Response(null, { status: 403 }), /returned a 403.*throw new RouteError/],
+  ['a RouteError', 403, new RouteError(403, 'forbidden', 'not your agent'), /^$/],
+  ['a 200', 202, new Response(), /^$/],
+  ["false, like a stream's write", 202, false, /^$/],
+])('if the callback returns %s, the sender gets %i', async (_, status, result, report) => {
+  const onError = vi.fn();
+  expect(await receiveEvents(request(one.json), () => result, { onError })).toMatchObject({
+    status,
+  });
+  expect(onError.mock.calls.join()).toMatch(report);
+});
+
 it.each(['retry-after', 'Retry-After'])("a callback's 503 keeps its own %s", async (name) => {
   const error = new RouteError(503, 'unavailable', 'come back later', {
     headers: { [name]: '30' },

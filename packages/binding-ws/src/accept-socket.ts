@@ -10,6 +10,7 @@ import {
   type SourceOptions,
 } from '@aepkit/binding';
 import {
+  assertAccepted,
   assertOptions,
   assertWebSocket,
   callbackFailure,
@@ -209,7 +210,7 @@ function callbackConnection<T>(
     async ingest(events) {
       if (onEvents === undefined) throw unauthorized('this endpoint accepts no Events');
       try {
-        await onEvents([...events], peer);
+        assertAccepted(await onEvents([...events], peer));
       } catch (error) {
         throw fail(error);
       }

@@ -191,6 +191,15 @@ describe('Events from the peer', () => {
     expect(kept).toEqual(['a', 'b', 'c']);
   });
 
+  it.each([new RouteError(403, 'forbidden', 'not yours'), new Response(null, { status: 403 })])(
+    'a refusal that onEvents returns fails the send (%#)',
+    async (refusal) => {
+      const { open } = await listen({ onEvents: () => refusal, onError: () => undefined });
+      await using client = await open(EMITTER);
+      await expect(client.send(buildWire())).rejects.toThrow();
+    },
+  );
+
   it("send fails even if the refusal doesn't name its Event", async () => {
     const { open } = await listen({ maxEventBytes: 1000, onEvents: () => settle() });
     await using client = await open(EMITTER);

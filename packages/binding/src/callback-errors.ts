@@ -1,4 +1,4 @@
-import { ignoreErrors } from '@aepkit/utils';
+import { ignoreErrors, isInstance, isObject } from '@aepkit/utils';
 import { RouteError } from '@aepkit/utils/http';
 
 /** An option of the functions that serve a request with your own callback. */
@@ -23,4 +23,15 @@ export function callbackFailure(error: unknown, options: CallbackOptions): Route
   if (error instanceof RouteError) return error;
   reportFailure(error, options);
   return new RouteError(503, 'unavailable', 'the request could not be handled. Try again later');
+}
+
+/** Throws if a callback returned its refusal, since the sender would be told that all is stored. */
+export function assertAccepted(result: unknown): void {
+  if (isInstance(result, Error)) throw result;
+  // This goes by shape, because frameworks and `fetch` libraries bring their own `Response`.
+  if (isObject(result) && result.ok === false && typeof result.status === 'number') {
+    throw new TypeError(
+      `the callback returned a ${result.status} response. To refuse Events, throw new RouteError(403, 'unauthorized', reason)`,
+    );
+  }
 }

@@ -6,7 +6,7 @@ export {
   assertUpgrade,
   assertWebSocket,
 } from './arguments.js';
-export { callbackFailure, reportFailure } from './callback-errors.js';
+export { assertAccepted, callbackFailure, reportFailure } from './callback-errors.js';
 export { toStreamRequest } from './client-input.js';
 export { CURSOR, isCursor, REDELIVERIES } from './cursor.js';
 export { OWNER } from './fair-budget.js';
