@@ -9,8 +9,11 @@ import { respond, Session, type Transfer } from './session.js';
 import type { Connector, Link, StreamUse } from './transport/link.js';
 import type { Stream } from './transport/stream.js';
 import type { Cancellation } from './waiting.js';
+import { formatWarning } from './warnings.js';
 
 const BACKOFF = { minMs: 100, maxMs: 5000 };
+/** This many in a row take a few seconds. A reconnect is routine. */
+const FAILURES_BEFORE_WARNING = 6;
 /** A connection that lasts this long resets the backoff. */
 const STABLE_MS = 1000;
 /** Delay before retrying to open a stream, on top of any reconnect backoff. */
@@ -175,12 +178,12 @@ export class Dialer {
     this.#attempt = undefined;
     this.#failures++;
     this.lastError = error;
-    if (!this.isClosed) {
-      this.#connector.settings.options.onStatus?.({
-        type: 'disconnected',
-        path: this.#path,
-        error,
-      });
+    if (this.isClosed) return;
+    const { options, warn } = this.#connector.settings;
+    if (options.onStatus !== undefined) {
+      options.onStatus({ type: 'disconnected', path: this.#path, error });
+    } else if (this.#failures === FAILURES_BEFORE_WARNING && this.shouldRetry(error)) {
+      warn('outage', formatWarning('still trying to connect', error, 'onStatus'));
     }
   }
 }

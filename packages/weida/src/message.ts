@@ -34,6 +34,8 @@ export class Message implements AsyncIterable<Uint8Array> {
    * How many messages on this topic were skipped just before this one. Always 0 without `ordering`.
    */
   readonly missed: number;
+  /** @internal Whether reading the payload has failed. */
+  isCutShort = false;
   protected readonly transfer: Transfer;
   protected bytesRead = 0;
   #hasReader = false;
@@ -208,6 +210,7 @@ export class Message implements AsyncIterable<Uint8Array> {
       }
       return chunk;
     } catch (cause) {
+      this.isCutShort = true;
       const error = session.handleReadError(cause);
       // Even if the reply is cut short, the server may have processed the request.
       throw stream.role === 'reply' ? asIndeterminate(error) : error;

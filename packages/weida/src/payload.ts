@@ -1,6 +1,6 @@
 import { Readable } from 'node:stream';
 
-import { isInstance } from '@aepkit/utils';
+import { isInstance, isObject } from '@aepkit/utils';
 import { type Agreed, type DataFrame, encodeFrame, type Frame } from '@aepkit/weida-codec';
 
 import { noop, toWeidaError, WeidaError } from './errors.js';
@@ -62,6 +62,9 @@ function asBytes(value: unknown): Uint8Array | undefined {
 }
 
 function toJson(value: unknown): Uint8Array {
+  if (isObject(value) && typeof value.then === 'function') {
+    throw new WeidaError('invalid-argument', 'the payload is a promise. Await it first');
+  }
   try {
     // For a function or `undefined`, `stringify` returns `undefined`, and `Buffer.from` throws.
     return Buffer.from(JSON.stringify(value));

@@ -15,6 +15,7 @@ import {
   writeTransfer,
 } from './payload.js';
 import { Condition } from './waiting.js';
+import { reportError } from './warnings.js';
 
 const DEFAULT_READY_TIMEOUT_MS = 1000;
 const DEFAULT_MAX_WAIT_MS = 10_000;
@@ -62,6 +63,8 @@ export class Publisher {
   readonly #laggards = new WeakSet<Client>();
   readonly #unregister: () => void;
   #dropped = 0;
+  /** Whether the program reads `dropped`, or has been told of a drop. */
+  #areDropsKnown = false;
   #isClosed = false;
 
   /** @internal */
@@ -80,8 +83,12 @@ export class Publisher {
     return this.#endpoints.subscribersOf(this.#path).size;
   }
 
-  /** Number of copies dropped so far. */
+  /**
+   * Number of copies dropped so far. Unless you've read it by then, the first drop by `publish` is
+   * also reported to `onError`.
+   */
   get dropped(): number {
+    this.#areDropsKnown = true;
     return this.#dropped;
   }
 
@@ -113,6 +120,7 @@ export class Publisher {
       (copy) => fitsPeer(copy) && (this.#send(copy) || this.#coalesce(copy, topic)),
     ).length;
     this.#dropped += copies.length - acceptedCount;
+    if (acceptedCount < copies.length && !this.#areDropsKnown) this.#reportDrop(copies);
     return acceptedCount;
   }
 
@@ -178,6 +186,18 @@ export class Publisher {
     this.#isClosed = true;
     this.#unregister();
     for (const client of this.#unsent.keys()) this.#flushUnsent(client);
+  }
+
+  #reportDrop(copies: readonly Copy[]): void {
+    this.#areDropsKnown = true;
+    const remedy = copies.every(fitsPeer)
+      ? 'In a burst, await ready() before each publish()'
+      : 'Shorten the topic and metadata, or raise its maxHeaderBytes';
+    const error = new WeidaError(
+      'limit-exceeded',
+      `a subscriber couldn't take a message. ${remedy}`,
+    );
+    reportError(this.#endpoints.settings, `${this.#path} is dropping messages`, error);
   }
 
   /** Returns a copy for each matching subscriber. A streamed message has no `body` yet. */

@@ -1,11 +1,13 @@
+import { isInstance } from '@aepkit/utils';
 import { ERROR_CODE } from '@aepkit/weida-codec';
 
 import { NO_REPLY } from './dispatch.js';
-import { toError, toWeidaError, type WeidaErrorCode } from './errors.js';
+import { toError, toWeidaError, type WeidaError, type WeidaErrorCode } from './errors.js';
 import { Message } from './message.js';
 import { encodeHead, type Metadata, type Payload, toOutgoing, writeTransfer } from './payload.js';
 import type { ReportOptions } from './reports.js';
 import { respond, type Transfer } from './session.js';
+import { reportError } from './warnings.js';
 
 /** Fits an ERROR frame's 1024 bytes, at up to 3 UTF-8 bytes per UTF-16 code unit. */
 const MAX_REASON_LENGTH = 300;
@@ -47,6 +49,8 @@ export async function handleRequest(transfer: Transfer, handler: RequestHandler)
   const request = new IncomingRequest(transfer);
   try {
     const payload = await handler(request);
+    // As JSON, a refusal would look like a successful reply.
+    if (isInstance(payload, Error)) throw payload;
     if (payload === undefined) {
       respond(transfer, NO_REPLY);
       return;
@@ -59,14 +63,26 @@ export async function handleRequest(transfer: Transfer, handler: RequestHandler)
     // Discard any part of the request that the handler has not read.
     stream.stop();
   } catch (cause) {
-    respondWithError(transfer, cause);
+    const error = toWeidaError(cause);
+    const isHandlersFault = !request.isCutShort && !hasRequesterLeft(transfer, error);
+    respondWithError(transfer, error, { isHandlersFault });
   } finally {
     if (transfer.header.report !== undefined) void request.endReport();
   }
 }
 
+/** The stream also fails if the source of a streamed reply does, but then with our own error. */
+function hasRequesterLeft({ stream }: Transfer, error: WeidaError): boolean {
+  if (stream.failure !== error) return stream.failure !== undefined;
+  return error.wireCode !== undefined || !['internal', 'invalid-argument'].includes(error.code);
+}
+
 /** Responds with an ERROR frame, which only includes the error's message for a rejection. */
-export function respondWithError(transfer: Transfer, cause: unknown): void {
+export function respondWithError(
+  transfer: Transfer,
+  cause: unknown,
+  { isHandlersFault = false }: { readonly isHandlersFault?: boolean } = {},
+): void {
   const error = toWeidaError(cause);
   if (REJECTIONS.includes(error.code)) {
     respond(transfer, {
@@ -76,6 +92,11 @@ export function respondWithError(transfer: Transfer, cause: unknown): void {
     });
   } else {
     respond(transfer, { kind: 'ERROR', code: ERROR_CODE.internal });
-    transfer.session.warn(error);
+    const { session, header } = transfer;
+    // A message may quote the request, so only the kind of error tells causes apart.
+    const kind = isInstance(error.cause, Error) ? error.cause.name : error.code;
+    const problem = `the handler of ${header.endpoint ?? ''} failed (${kind})`;
+    if (isHandlersFault) reportError(session.link.settings, problem, error);
+    else session.warn(error);
   }
 }

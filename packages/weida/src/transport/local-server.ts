@@ -14,6 +14,7 @@ import {
 import { toApplicationCode, toWeidaError, WeidaError } from '../errors.js';
 import type { Settings } from '../options.js';
 import { type Cancellation, peerTimeout, Semaphore } from '../waiting.js';
+import { reportError } from '../warnings.js';
 import { Link, type LinkHandler, type LocalPeer } from './link.js';
 import { belongsToGroup, type LocalCredentials, type LocalGroup } from './local-group.js';
 import { OpenQueue } from './open-queue.js';
@@ -301,7 +302,7 @@ class ServerLink extends Link implements LocalGroup {
       stream.abort('shutdown');
       const message =
         'dropped a message because its connection was closed while it waited for a slot. Read faster, or drain for longer';
-      this.settings.options.onError?.(new WeidaError('connection-lost', message));
+      reportError(this.settings, 'no slot was free', new WeidaError('connection-lost', message));
     }
   }
 

@@ -13,8 +13,9 @@ import { isFingerprint } from '@aepkit/quic/internal';
 import { systemTimers, withDeadline } from '@aepkit/utils';
 import { ALPN } from '@aepkit/weida-codec';
 
-import { WeidaError } from '../errors.js';
+import { toWeidaError, WeidaError } from '../errors.js';
 import type { Settings } from '../options.js';
+import { reportError } from '../warnings.js';
 import type { Connector, Link, Listener } from './link.js';
 import { fromQuic, QuicLink } from './quic-link.js';
 
@@ -111,13 +112,24 @@ export function quicConnector(address: string, settings: Settings): Connector {
 
 /** Returns the check for client keys, or `undefined` if clients don't need a key. */
 function createClientVerifier(
-  clients: Settings['options']['clients'],
+  settings: Settings,
   ip: string,
 ): ((fingerprint: string) => boolean) | undefined {
+  const { clients } = settings.options;
   const isLoopback = LOOPBACK.check(ip, isIPv6(ip) ? 'ipv6' : 'ipv4');
   if (clients === 'anyone' || (clients === undefined && isLoopback)) return undefined;
   if (clients === 'any-key') return () => true;
-  if (typeof clients === 'function') return clients;
+  if (typeof clients === 'function') {
+    return (fingerprint) => {
+      try {
+        return clients(fingerprint);
+      } catch (error) {
+        // We're inside the QUIC module, which `onError` must not reenter.
+        queueMicrotask(() => reportError(settings, 'clients failed', toWeidaError(error)));
+        return false;
+      }
+    };
+  }
   if (!Array.isArray(clients) || !clients.every(isFingerprint)) {
     throw new WeidaError(
       'invalid-argument',
@@ -135,7 +147,7 @@ export async function listenQuic(
   onLink: (link: Link) => void,
 ): Promise<Listener> {
   const { pin, host, port } = parseQuicAddress(address);
-  const { identity, clients, onError } = settings.options;
+  const { identity, onError } = settings.options;
   if (identity === undefined || (pin !== undefined && pin !== identity.fingerprint)) {
     throw new WeidaError(
       'invalid-argument',
@@ -150,7 +162,7 @@ export async function listenQuic(
     port,
     alpn: ALPN,
     identity,
-    isTrusted: createClientVerifier(clients, ip),
+    isTrusted: createClientVerifier(settings, ip),
     onConnection: (connection) => links.add(connection),
     onError: (cause) => onError?.(new WeidaError('internal', cause.message, { cause })),
   }).catch((error: unknown) => {
