@@ -99,9 +99,10 @@ export class BindingTrial {
   /** Subscribes, by default to this check's session, and waits for the endpoint to accept. */
   async subscribe(client: Client, options: SubscribeOptions = {}): Promise<Inbox> {
     const subscription = client.subscribe({ filter: { session: this.session }, ...options });
+    const inbox = new Inbox(subscription.items(), this);
     this.waitingFor = 'the subscription to open';
     expectEqual('opened', await subscription.opened, true);
-    return new Inbox(subscription.items(), this);
+    return inbox;
   }
 
   /** Asserts that the call is rejected permanently. */
@@ -123,7 +124,7 @@ export class BindingTrial {
     client: Client,
     options: SubscribeOptions = {},
   ): Promise<void> {
-    const subscription = client.subscribe(options);
+    const subscription = client.subscribe({ onStatus: () => undefined, ...options });
     this.waitingFor = `the rejection of ${subject}`;
     expectEqual(`opened of ${subject}`, await subscription.opened, false);
     await this.expectRejected(subject, subscription[Symbol.asyncIterator]().next());

@@ -1,2 +1,3 @@
 export { closedError, rejectionError } from './errors.js';
 export { RetryPolicy, type SendFailure } from './resume/retry-policy.js';
+export { Warnings } from './warnings.js';

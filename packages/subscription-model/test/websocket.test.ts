@@ -54,6 +54,35 @@ describe('the client', () => {
     await expect(Array.fromAsync(subscription)).rejects.toThrow('maxMessageBytes');
   });
 
+  it('the client refuses a filter with an undefined field', async () => {
+    await using client = connect('ws://127.0.0.1:1');
+    const filter = { types: '*', session_id: undefined as never };
+    expect(() => client.subscribe({ filter })).toThrow('session_id');
+  });
+
+  it.each([
+    [['still trying to connect', 'gap: not-stored'], {}],
+    [[], { onStatus: () => undefined }],
+  ])('after an outage and a gap, the client prints %j with %o', async (printed, options) => {
+    const warn = vi.spyOn(console, 'warn').mockReturnValue();
+    onTestFinished(() => warn.mockRestore());
+    const { producer, publish } = rig();
+    publish('e1');
+    let attempts = 0;
+    const url = await listen((duplex) => {
+      attempts += 1;
+      if (attempts < 10) void duplex.close();
+      else void runProducer(producer, duplex, { transport: 'websocket' });
+    });
+    await using client = connect(url, { minBackoffMs: 1, maxBackoffMs: 1 });
+    await Array.fromAsync(
+      client.subscribe({ from: { cursor: 'gone:7' }, live: false, ...options }),
+    );
+    expect(warn.mock.calls.flat()).toEqual(
+      printed.map((part): unknown => expect.stringContaining(part)),
+    );
+  });
+
   it('the client reports a gap if best_effort events were dropped', async () => {
     const { producer, publish } = rig();
     let isFull = false;

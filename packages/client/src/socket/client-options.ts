@@ -108,7 +108,7 @@ export interface SocketClientOptions
   readonly versions?: readonly string[] | undefined;
   /**
    * Receives commands that the endpoint delivers to this client as their target (AEP-0004 §4).
-   * Exceptions are ignored.
+   * Its first failure is a warning on the console.
    */
   readonly onCommand?: ((command: WireEvent) => void) | undefined;
   /** Called when the sending connection's status changes. Exceptions are ignored. */

@@ -1,4 +1,4 @@
-import { closedError } from '@aepkit/client/internal';
+import { closedError, Warnings } from '@aepkit/client/internal';
 import { checkOptionNames, resolveLimits } from '@aepkit/utils';
 import { bearer, endpointUrl } from '@aepkit/utils/http';
 
@@ -15,6 +15,7 @@ import {
 export class SubscriptionClient implements AsyncDisposable {
   readonly #url: URL;
   readonly #options: ClientOptions & typeof LIMITS;
+  readonly #warnings = new Warnings();
   readonly #stop = new AbortController();
 
   /** @internal */
@@ -40,7 +41,7 @@ export class SubscriptionClient implements AsyncDisposable {
     const signal = AbortSignal.any(
       [...closeSignals, options.signal].filter((each) => each !== undefined),
     );
-    return new ClientSubscription({ ...this.#options, ...options, url, signal });
+    return new ClientSubscription({ ...this.#options, ...options, url, signal }, this.#warnings);
   }
 
   /** Ends all subscriptions. */

@@ -104,6 +104,8 @@ export interface SubscribeOptions {
   /**
    * Called between iterations of the loop when a connection opens or ends, events may be missing
    * (`gap`), or their text is `withheld`. Throw to end the loop. `items()` does not call it.
+   *
+   * @defaultValue a warning on the console for each kind of loss, and if the producer stays away
    */
   readonly onStatus?: (status: SubscriptionStatus) => void;
 }
