@@ -67,12 +67,14 @@ describe('the client', () => {
     const warn = vi.spyOn(console, 'warn').mockReturnValue();
     onTestFinished(() => warn.mockRestore());
     const { producer, publish } = rig();
+    // The client's backoff has to elapse.
+    vi.useRealTimers();
     publish('e1');
     let attempts = 0;
     const url = await listen((duplex) => {
       attempts += 1;
+      void runProducer(producer, duplex, { transport: 'websocket' });
       if (attempts < 10) void duplex.close();
-      else void runProducer(producer, duplex, { transport: 'websocket' });
     });
     await using client = connect(url, { minBackoffMs: 1, maxBackoffMs: 1 });
     await Array.fromAsync(
