@@ -40,19 +40,22 @@ interface Host {
 }
 
 /**
- * What the roster says of a session that has something open. One miss isn't enough, because a claim
- * takes a moment to reach other servers, and an agent to reconnect.
+ * What the roster says of a session that has something open. It has gone after three misses, which
+ * span four seconds: an agent may take three to reconnect, and its claim must reach other servers.
  *
- * - `unchecked`, `doubtful`: it's from a replay, so it may be long dead, and isn't shown yet.
- * - `present`, `missed`: it's shown.
+ * - `unchecked`, `doubtful`, `unlikely`: it's from a replay and may be long dead, so it's hidden.
+ * - `present`, `missed`, `overdue`: it's shown.
  */
-type Presence = 'unchecked' | 'doubtful' | 'present' | 'missed' | 'gone';
+type Presence = 'unchecked' | 'doubtful' | 'unlikely' | 'present' | 'missed' | 'overdue' | 'gone';
 
+const SHOWN: readonly Presence[] = ['present', 'missed', 'overdue'];
 const AFTER_MISS: Readonly<Record<Presence, Presence>> = {
   unchecked: 'doubtful',
-  doubtful: 'gone',
+  doubtful: 'unlikely',
+  unlikely: 'gone',
   present: 'missed',
-  missed: 'gone',
+  missed: 'overdue',
+  overdue: 'gone',
   gone: 'gone',
 };
 const POLL_INTERVAL_MS = 2000;
@@ -125,8 +128,8 @@ class PendingWatcher implements Feed {
     this.#state = state;
     // Misses on either side of an outage don't add up.
     for (const [session, presence] of this.#presence) {
-      if (presence === 'missed') this.#presence.set(session, 'present');
-      if (presence === 'doubtful') this.#presence.set(session, 'unchecked');
+      if (SHOWN.includes(presence)) this.#presence.set(session, 'present');
+      else if (presence !== 'gone') this.#presence.set(session, 'unchecked');
     }
     this.#schedulePoll(Infinity);
     this.#update('unchecked');
@@ -157,8 +160,8 @@ class PendingWatcher implements Feed {
     const having = (events: AepEvent[], ...wanted: (Presence | undefined)[]): AepEvent[] =>
       events.filter(({ session }) => wanted.includes(this.#presence.get(session)));
     this.#report([
-      having(requests, 'present', 'missed'),
-      having(runs, 'present', 'missed'),
+      having(requests, ...SHOWN),
+      having(runs, ...SHOWN),
       having(open, 'gone').sort((a, b) => Date.parse(a.time) - Date.parse(b.time)),
     ]);
   }

@@ -65,8 +65,8 @@ const TIMEOUT_MS = 15_000;
 const RETRY_INTERVAL_MS = 500;
 /** A command that was delivered is repeated too, which reveals an agent that has died since. */
 const RESEND_INTERVAL_MS = 2000;
-/** A session has no route for a moment while its agent reconnects. */
-const NO_ROUTE_GRACE_MS = 2000;
+/** A session has no route until its agent reconnects, which ours try every three seconds. */
+const NO_ROUTE_GRACE_MS = 4000;
 const FOLLOWED_TYPES = [...REQUEST_TYPES, ...RUN_ENDS, 'session.started', 'control.rejected'];
 const NOT_ALLOWED: ReadonlySet<string> = new Set(['unauthorized', 'unsupported', 'refused']);
 
@@ -134,7 +134,8 @@ class Exchange implements Feed {
   #ack: AepEvent | undefined;
   /** Whether there's nothing left for the command to act on. */
   #isTooLate: boolean;
-  #refusedSince = 0;
+  /** When this connection first got `lastRefusal`. An outage doesn't count against the agent. */
+  #refusedSince: number | undefined;
   #nextSendAt = 0;
   #isSending = false;
   #failure: unknown;
@@ -161,6 +162,7 @@ class Exchange implements Feed {
 
   setState(state: FeedState): void {
     this.#state = state;
+    if (state === 'offline') this.#refusedSince = undefined;
     this.#change.wake();
   }
 
@@ -222,7 +224,8 @@ class Exchange implements Feed {
     if (!(error instanceof ClientError)) return error;
     if (error.code === 'disconnected') return undefined;
     const { reason, message: detail } = error;
-    if (reason !== this.lastRefusal) this.#refusedSince = performance.now();
+    if (reason !== this.lastRefusal) this.#refusedSince = undefined;
+    this.#refusedSince ??= performance.now();
     this.lastRefusal = reason;
     if (reason === 'ambiguous') return undefined;
     if (reason !== 'no-route') return toRefusal(error);

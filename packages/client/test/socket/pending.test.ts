@@ -64,10 +64,10 @@ it('each live change is reported once, and polling stops with the last end', asy
   expect(page.polls()).toBe(1);
 });
 
-it('an agent has gone after two rosters without it, and comes back', async () => {
+it('an agent has gone after three rosters without it, and comes back', async () => {
   const page = openPage();
   serve(page.socket(), ...page.turn, cursor('c1'));
-  for (const sessions of [['s'], [], ['s'], []]) await page.poll(2000, sessions);
+  for (const sessions of [['s'], [], [], ['s'], [], []]) await page.poll(2000, sessions);
   expect(page.calls).toEqual(['s-1|s-0|']);
   await page.poll(2000, ['other']);
   await page.poll(5000, ['s']);
@@ -78,6 +78,8 @@ it('a request from before a restart is never offered', async () => {
   const page = openPage();
   serve(page.socket(), ...page.turn, cursor('c1'));
   await page.poll(0, []);
+  await page.poll(2000, []);
+  expect(page.calls).toEqual(['||']);
   await page.poll(2000, []);
   expect(page.calls).toEqual(['||', '||s-0,s-1']);
 });
@@ -97,14 +99,15 @@ it('nothing changes while the page is offline or catching up', async () => {
   const feed = serve(page.socket(), ...page.turn, cursor('c1'));
   await page.poll(0, ['s']);
   await page.poll(2000, []);
+  await page.poll(2000, []);
   feed.end();
   await page.clock.advance(10_000);
-  expect(page.polls()).toBe(2);
+  expect(page.polls()).toBe(3);
 
   const next = serve(page.socket(), cursor('c1'), page.make('attention.requested'));
   next.say(page.make('attention.timeout', { subject: 's-2' }), cursor('c2'));
   await page.poll(2000, []);
-  expect(page.polls()).toBe(3);
+  expect(page.polls()).toBe(4);
   expect(page.calls).toEqual(['s-1|s-0|']);
 });
 

@@ -31,7 +31,7 @@ async function start(call: Call = allow, replay: readonly unknown[] = [cursor('c
     sockets.flatMap(({ sent }) => sent).filter((message) => 'aep' in message) as AepEvent[];
   const cause = () => commands().at(-1)!.id;
   return {
-    ...{ client, socket, feed, make, request, commands },
+    ...{ client, clock, socket, feed, make, request, commands },
     outcome: () => tick().then(() => outcome),
     accept: (over = {}) => feed.say(make('control.accepted', { cause: cause(), ...over })),
     reject: (reason: string) =>
@@ -127,8 +127,8 @@ it('a busy agent is asked again with a new id, until the other answer shows', as
 
 it.each([
   ['ambiguous', 6000, 'waiting'],
-  ['no-route', 1500, 'waiting'],
-  ['no-route', 2500, 'agent-gone'],
+  ['no-route', 3750, 'waiting'],
+  ['no-route', 4500, 'agent-gone'],
   ['unauthorized', 250, 'not-allowed'],
   ['unsupported', 250, 'not-allowed'],
   ['something-new', 250, 'rejected'],
@@ -142,7 +142,7 @@ it.each([
 
 it("an agent hasn't gone if a slow replay shows that it has finished", async () => {
   const page = await start(allow, []);
-  await page.pass(3000, 'no-route');
+  await page.pass(5000, 'no-route');
   page.feed.say(page.make('session.ended'), cursor('c1'));
   expect(await page.outcome()).toBe('already-answered');
 });
@@ -150,8 +150,21 @@ it("an agent hasn't gone if a slow replay shows that it has finished", async () 
 it('an agent that dies with the command is reported as gone', async () => {
   const page = await start();
   await page.pass(250);
-  await page.pass(5000, 'no-route');
+  await page.pass(7000, 'no-route');
   expect(await page.outcome()).toBe('agent-gone');
+});
+
+it("the endpoint's outage doesn't count toward the time that an agent gets", async () => {
+  const page = await start();
+  const sending = page.socket();
+  await page.pass(250, 'no-route');
+  page.feed.end();
+  await page.clock.advance(5000);
+  serve(page.socket(), cursor('c1'), cursor('c2'));
+  await tick();
+  expect(page.commands()).toHaveLength(2);
+  sending.say({ type: 'error', cause: page.commands()[1]!.id, code: 'no-route' });
+  expect(await page.outcome()).toBe('waiting');
 });
 
 it('a command is resent unchanged after a reconnect', async () => {
