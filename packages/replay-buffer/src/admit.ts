@@ -1,8 +1,19 @@
-import { comparePositions, type Position, positionOf, type WireEvent } from '@aepkit/envelope';
+import {
+  comparePositions,
+  type Position,
+  positionOf,
+  type SeqPosition,
+  type WireEvent,
+} from '@aepkit/envelope';
 
 import type { Contents } from './contents.js';
 import type { Admission } from './contracts.js';
-import { makeRoomForEvent, makeRoomForForeign, makeRoomForSession } from './make-room.js';
+import {
+  hasRoomFor,
+  makeRoomForEvent,
+  makeRoomForForeign,
+  makeRoomForSession,
+} from './make-room.js';
 import { isBelow, isSessionStart } from './positions.js';
 import { findHighest, ForeignEvent, type SessionBuffer, sessionBytes } from './session-buffer.js';
 import { type Owner, StoredEvent } from './stored-event.js';
@@ -21,22 +32,29 @@ export function admitEvent(contents: Contents, wire: WireEvent, sender: string):
         sender,
         buffer: findHighest(contents.groups.get(session)),
       })
-    : admitNumbered(contents, wire, { position, sender });
+    : admitNumbered(contents, wire, { position, sender, isPassive: false });
+}
+
+/** Stores an Event at its position, if that takes nothing from another session. */
+export function admitPassiveEvent(contents: Contents, wire: WireEvent, sender: string): Admission {
+  const position = positionOf(wire.event);
+  if (position === undefined) return 'unbuffered';
+  if (contents.ids.has(wire.event.source, wire.event.id)) return 'duplicate';
+  const admission = admitNumbered(contents, wire, { position, sender, isPassive: true });
+  return admission === 'late' ? 'unbuffered' : admission;
 }
 
 function admitNumbered(
   contents: Contents,
   wire: WireEvent,
-  { position, sender }: { position: Position; sender: string },
+  { position, sender, isPassive }: { position: Position; sender: string; isPassive: boolean },
 ): Admission {
   const { session } = position;
   const { source, type } = wire.event;
   let buffer = contents.getBuffer(session, source);
   const evictedTo =
     buffer === undefined ? contents.evicted.get({ session, source }) : buffer.evictedTo;
-  // Events up to `evictedTo` are gone. If this one were stored, a replay would return it and skip
-  // the others silently.
-  if (evictedTo !== undefined && comparePositions(position, evictedTo) <= 0) return 'late';
+  if (isEvicted(position, evictedTo)) return 'late';
   if (buffer !== undefined && wouldEvictFirst(contents, buffer, position)) {
     // The Event counts as evicted, so a resume from before it gets a gap marker.
     buffer.raiseEvicted(position);
@@ -52,6 +70,7 @@ function admitNumbered(
     compact: contents.options.compact,
     type: contents.types.intern(type),
   });
+  if (isPassive && !hasRoomFor(contents, event, buffer)) return 'unbuffered';
   if (event.bytes + sessionBytes(owner) > contents.maxEventBytes) {
     // An Event that is too large counts as evicted, with all before it. Otherwise a replay would
     // return those and skip it silently.
@@ -65,12 +84,21 @@ function admitNumbered(
     const isStartKnown = isSessionStart(wire.event, position);
     buffer = contents.addBuffer(owner, { sender, isStartKnown });
   }
+  if (!isPassive) contents.markActive(buffer);
   contents.addEvent(buffer, event);
   makeRoomForEvent(contents, buffer);
   // Making room may have evicted the new Event itself.
   if (!event.isStored) return 'late';
   contents.commit(event);
   return 'admitted';
+}
+
+/**
+ * Events up to `evictedTo` are gone. If one of them were stored, a replay would return it and skip
+ * the others silently.
+ */
+function isEvicted(position: Position, evictedTo: SeqPosition | undefined): boolean {
+  return evictedTo !== undefined && comparePositions(position, evictedTo) <= 0;
 }
 
 /** Whether a session is full, and an Event at this position would be the first to be evicted. */

@@ -91,12 +91,18 @@ export class Contents {
     this.groups.set(group.name, group);
     group.buffers.set(owner.source, buffer);
     this.recency.set(buffer.key, buffer);
+    this.recency.demote(buffer.key);
     this.senders.addSession(buffer);
     return buffer;
   }
 
-  addEvent(buffer: SessionBuffer, event: StoredEvent): void {
+  /** Makes a session the last to be evicted. Until then, a new one is the first. */
+  markActive(buffer: SessionBuffer): void {
     this.recency.touch(buffer.key);
+    this.senders.markActive(buffer);
+  }
+
+  addEvent(buffer: SessionBuffer, event: StoredEvent): void {
     this.senders.addEvent(buffer, event);
     buffer.events.add(event);
     this.ids.add(event.owner.source, event.id);

@@ -3,8 +3,22 @@
 import { isCommand } from '@aepkit/envelope';
 
 import type { Contents } from './contents.js';
+import { sourceBytes } from './seen-ids.js';
 import type { Evictable } from './senders.js';
-import { ForeignEvent, type SessionBuffer } from './session-buffer.js';
+import { ForeignEvent, type SessionBuffer, sessionBytes } from './session-buffer.js';
+import type { StoredEvent } from './stored-event.js';
+
+/** Whether an Event fits without evicting a session. Without a `buffer`, it needs a new one. */
+export function hasRoomFor(
+  { options, recency, bytes }: Contents,
+  event: StoredEvent,
+  buffer: SessionBuffer | undefined,
+): boolean {
+  const spareBytes = options.maxBytes - bytes - event.bytes;
+  if (buffer !== undefined) return spareBytes >= 0;
+  const bufferBytes = sessionBytes(event.owner) + sourceBytes(event.owner.source);
+  return recency.size < options.maxSessions && spareBytes >= bufferBytes;
+}
 
 /** Evicts a session if there's no room for another one. */
 export function makeRoomForSession(contents: Contents, sender: string): void {

@@ -46,7 +46,7 @@ export class SeenIds {
   }
 }
 
-function sourceBytes(source: string): number {
+export function sourceBytes(source: string): number {
   return SOURCE_OVERHEAD_BYTES + nameBytes(source);
 }
 

@@ -43,6 +43,7 @@ export class Senders {
   addSession(buffer: SessionBuffer): void {
     const { share } = buffer;
     share.sessions.set(buffer.key, buffer);
+    share.sessions.demote(buffer.key);
     this.#sessions.add(share, 1);
     this.#bytes.add(share, sessionBytes(buffer.owner));
   }
@@ -55,10 +56,13 @@ export class Senders {
     this.#forgetIfEmpty(share);
   }
 
-  /** Charges an Event to the sender that started its session, and marks both as active. */
-  addEvent({ share, key }: SessionBuffer, event: StoredEvent): void {
+  markActive({ share, key }: SessionBuffer): void {
     share.sessions.touch(key);
     this.#sessions.touch(share);
+  }
+
+  /** Charges an Event to the sender that started its session. */
+  addEvent({ share }: SessionBuffer, event: StoredEvent): void {
     this.#bytes.add(share, event.bytes);
   }
 

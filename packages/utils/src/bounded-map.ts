@@ -72,6 +72,18 @@ export class BoundedMap<V> {
     return entry?.value;
   }
 
+  /** Makes an entry the oldest, and so the next to be evicted. */
+  demote(key: string): void {
+    const entry = this.#entries.get(key);
+    const oldest = this.#oldest;
+    if (entry === undefined || oldest === undefined || entry === oldest) return;
+    this.#unlink(entry);
+    entry.older = undefined;
+    entry.newer = oldest;
+    oldest.older = entry;
+    this.#oldest = entry;
+  }
+
   /**
    * Stores a value as the newest entry. Returns false if there's no way to make room for a new key.
    * An existing key is always updated, even beyond `maxSize`.

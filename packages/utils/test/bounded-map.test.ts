@@ -89,3 +89,16 @@ describe('BoundedMap', () => {
     expect([...map.keys()]).toEqual(['b']);
   });
 });
+
+it.each([
+  ['a', 'bcd'],
+  ['b', 'acd'],
+  ['c', 'abd'],
+  ['missing', 'bcd'],
+])('after demoting %s, a full map keeps %s', (demoted, kept) => {
+  const map = new BoundedMap<true>(3);
+  for (const key of 'abc') map.set(key, true);
+  map.demote(demoted);
+  map.set('d', true);
+  expect([...map.keys()].join('')).toBe(kept);
+});
