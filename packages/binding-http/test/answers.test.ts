@@ -162,5 +162,6 @@ it('HTTP binding answers as recorded in answers.txt, byte for byte', async () =>
   records.push(await recordResponses(open.port, { 'a log that fails': single(event('e10', 10)) }));
   await open.hub.close();
   records.push(await recordResponses(open.port, { 'a hub that is closing': single(one) }));
-  await expect(records.join('')).toMatchFileSnapshot('answers.txt');
+  const text = records.join('').replaceAll(/(?<="aepkit\.memory":\{"id":")\w+/g, '<id>');
+  await expect(text).toMatchFileSnapshot('answers.txt');
 });

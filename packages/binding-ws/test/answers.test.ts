@@ -208,5 +208,6 @@ it('WebSocket binding answers as recorded in answers.txt', async () => {
   ];
   const closed = await endpoint({ hub: { commands: createRouter() }, access: { tokens } });
   records.push(await recordResponses(closed.port, AUTHORIZED));
-  await expect(records.join('')).toMatchFileSnapshot('answers.txt');
+  const text = records.join('').replaceAll(/(?<="aepkit\.memory":\{"id":")\w+/g, '<id>');
+  await expect(text).toMatchFileSnapshot('answers.txt');
 });

@@ -33,7 +33,7 @@ describe('the opening', () => {
           filters: ['attr-match'],
           replay: { buffer: 10_000, all: true },
           capture: ['none', 'metadata', 'redacted', 'full'],
-          experimental: { 'aepkit.cursor': {} },
+          experimental: { 'aepkit.cursor': {}, 'aepkit.memory': { id: expect.any(String) } },
         },
       },
     ]);

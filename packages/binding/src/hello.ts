@@ -74,3 +74,9 @@ export function parseAckWindow(control: unknown): number {
   const isValid = typeof window === 'number' && Number.isFinite(window) && window > 0;
   return isValid ? Math.min(Math.ceil(window), MAX_TIMER_MS) : DEFAULT_ACK_WINDOW_MS;
 }
+
+/**
+ * The member of `capabilities.experimental` with which an endpoint says that its log is in memory.
+ * Its `id` changes with each restart (spec/aep-0003-bindings.md, O-56).
+ */
+export const MEMORY_LOG = 'aepkit.memory';

@@ -10,7 +10,7 @@ export { assertAccepted, callbackFailure, reportFailure } from './callback-error
 export { toStreamRequest } from './client-input.js';
 export { CURSOR, isCursor, REDELIVERIES } from './cursor.js';
 export { OWNER } from './fair-budget.js';
-export { DEFAULT_ACK_WINDOW_MS, parseAccepts, parseAckWindow } from './hello.js';
+export { DEFAULT_ACK_WINDOW_MS, MEMORY_LOG, parseAccepts, parseAckWindow } from './hello.js';
 export { MAX_POSITIONS, parseCapture, parseFrom } from './interest.js';
 export { LIMITS, toLimits } from './limits.js';
 export { toRejection, toStreamError } from './rejection.js';

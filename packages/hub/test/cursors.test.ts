@@ -203,7 +203,8 @@ it("another's cursor widens neither the sessions nor the ceiling of a token", as
 
 it('a hub without replay of all has no cursors', async () => {
   const hub = createHub({ replayAll: false });
-  expect([hub.info().capabilities.experimental, await takeCursor(hub)]).toEqual([{}, undefined]);
+  expect(hub.info().capabilities.experimental).not.toHaveProperty(['aepkit.cursor']);
+  expect(await takeCursor(hub)).toBeUndefined();
 });
 
 it('cursors follow Events, come seldom without a match, and never unasked or while the log rests', async () => {

@@ -30,7 +30,7 @@ describe('the facts of an endpoint', () => {
         filters: ['attr-match'],
         replay: { buffer: 7, all: true },
         capture: ['none', 'metadata', 'redacted', 'full'],
-        experimental: { 'aepkit.cursor': {} },
+        experimental: { 'aepkit.cursor': {}, 'aepkit.memory': { id: expect.any(String) } },
       },
     });
   });
@@ -45,7 +45,11 @@ describe('the facts of an endpoint', () => {
     });
     expect(hub.info().capabilities).toMatchObject({ control, experimental: { from: ['a'] } });
     from = ['a', 'b'];
-    expect(hub.info().capabilities.experimental).toEqual({ from, 'aepkit.cursor': {} });
+    expect(hub.info().capabilities.experimental).toEqual({
+      from,
+      'aepkit.cursor': {},
+      'aepkit.memory': { id: expect.any(String) },
+    });
     expect(testEndpoint({ control }).hub.info().capabilities).not.toHaveProperty('control');
   });
 

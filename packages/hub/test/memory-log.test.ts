@@ -344,3 +344,39 @@ it.each([{ buffer: 1 }, { bufferBytes: 10_000 }, { maxSessions: 1 }])(
 it.each(['buffer', 'bufferBytes', 'maxSessions'])('names an invalid %s', (name) => {
   expect(() => memoryLog({ [name]: 0 })).toThrow(`${name} must be`);
 });
+
+describe('claims', () => {
+  const work = (session: string) => buildWire({ session, id: session, seq: 0 });
+  const claim = (session: string, seq = 1) =>
+    buildWire({ session, id: `${session}-${seq}`, seq, type: 'x.aepkit.session.claimed' });
+
+  it.each([
+    ['new sessions', { maxSessions: 3 }, (n: number) => claim(`idle${n}`)],
+    ['new sessions', { maxBytes: 20_000 }, (n: number) => claim(`idle${n}`)],
+    ['one session', { maxBytes: 20_000 }, (n: number) => claim('idle', n)],
+  ])('claims of %s evict nothing from a log with %o', async (_, limits, make) => {
+    const { log, buffer } = logOf(limits);
+    await log.append([work('asking')]);
+    const admissions = await log.append(Array.from({ length: 200 }, (_, n) => make(n)));
+    expect([admissions[0], admissions.at(-1)]).toEqual(['admitted', 'unbuffered']);
+    expect(buffer.stats().evicted).toBe(0);
+    expect(await log.append([make(0)])).toEqual(['duplicate']);
+  });
+
+  it.each([
+    ['older Events', [work('idle')]],
+    ['nothing else', []],
+  ])('a session with a claim and %s is evicted before an active one', async (_, older) => {
+    const { log, buffer } = logOf({ maxSessions: 2 });
+    await log.append([...older, work('asking'), claim('idle'), work('new')]);
+    expect([buffer.has(work('asking')), buffer.has(claim('idle'))]).toEqual([true, false]);
+  });
+});
+
+it("only a log in memory is announced, with a new id even if the hub's is fixed", () => {
+  const announced = (durable: boolean) =>
+    createHub({ id: 'fixed', events: { ...memoryLog(), durable } }).info().capabilities
+      .experimental['aepkit.memory'];
+  expect(announced(false)).not.toEqual(announced(false));
+  expect(announced(true)).toBeUndefined();
+});
