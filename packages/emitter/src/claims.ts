@@ -1,5 +1,8 @@
 import type { WireEvent } from '@aepkit/envelope';
+import { epochOf } from '@aepkit/envelope/internal';
 
+import type { FlushOptions } from './flush.js';
+import type { OpenStarts } from './open-starts.js';
 import type { OwnedSession } from './session.js';
 import type { SessionClaims } from './transport.js';
 
@@ -8,11 +11,13 @@ interface ClaimsHost {
   names(): Iterable<string>;
   /** Returns a session if it's open. */
   find(name: string): OwnedSession | undefined;
+  /** Returns the epoch of a session that has ended or was released. */
+  lastEpoch(name: string): number | undefined;
   /** Sends the queued Events without waiting for a batch to fill, or for a backoff. */
-  flush(): void;
+  flush(options?: FlushOptions): void;
 }
 
-/** Decides which sessions need a claim. */
+/** Decides which sessions need a claim, and knows what's open in them. */
 export class Claims implements SessionClaims {
   readonly #host: ClaimsHost;
   /**
@@ -28,7 +33,9 @@ export class Claims implements SessionClaims {
   track(events: readonly Pick<WireEvent, 'event'>[]): void {
     for (const { event } of events) {
       const session = event.session === undefined ? undefined : this.#host.find(event.session);
-      if (session !== undefined) this.#claimable.add(session);
+      if (session === undefined) continue;
+      this.#claimable.add(session);
+      session.starts?.markAccepted(event.id);
     }
   }
 
@@ -40,5 +47,28 @@ export class Claims implements SessionClaims {
       if (session.claim()) hasClaimed = true;
     }
     if (hasClaimed) this.#host.flush();
+  }
+
+  skipBackoff(): void {
+    this.#host.flush({ timeoutMs: 0 });
+  }
+
+  owns({ event }: WireEvent): boolean {
+    const { session } = event;
+    if (session === undefined || this.#host.find(session) !== undefined) return true;
+    // Another process may have continued it since.
+    return epochOf(event) <= (this.#host.lastEpoch(session) ?? -1);
+  }
+
+  isWaiting(): boolean {
+    return this.#allStarts().some((starts) => !starts.isEmpty);
+  }
+
+  openStarts(): WireEvent[] {
+    return this.#allStarts().flatMap((starts) => starts.accepted());
+  }
+
+  #allStarts(): OpenStarts[] {
+    return [...this.#host.names()].flatMap((name) => this.#host.find(name)?.starts ?? []);
   }
 }

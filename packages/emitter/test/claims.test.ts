@@ -1,5 +1,5 @@
 import { StreamValidator } from '@aepkit/taxonomy';
-import { tempDir, tick } from '@aepkit/testkit';
+import { buildWire, tempDir, tick } from '@aepkit/testkit';
 import { expect, it, onTestFinished, vi } from 'vitest';
 
 import { isDroppable } from '../src/event-queue.js';
@@ -7,6 +7,7 @@ import {
   createEmitter,
   type EmitterOptions,
   memoryTransport,
+  SESSION_COMMANDS,
   type TransportPeer,
 } from '../src/index.js';
 import { spoolTransport } from '../src/spool.js';
@@ -116,3 +117,43 @@ it.each(['end', 'release', 'close'] as const)('nothing is claimed after %s', asy
   claims.renew([session.name]);
   expect(emitter.stats().emitted).toBe(emitted);
 });
+
+it('emitters that share a spool each claim their own runs, whichever drains it', async () => {
+  await using folder = await tempDir();
+  async function startWorker() {
+    const inner = { ...memoryTransport(), attach: vi.fn() };
+    const send = vi.spyOn(inner, 'send');
+    const patient = { onError: vi.fn(), directTimeoutMs: 60_000, minBackoffMs: 30_000 };
+    const transport = await spoolTransport({ ...patient, path: folder.path, transport: inner });
+    const emitter = createEmitter({ agent: 'a', transport, accepts: SESSION_COMMANDS });
+    return { inner, send, emitter, session: await emitter.session() };
+  }
+  const workers = [await startWorker(), await startWorker()];
+  for (const { inner, emitter, session } of workers) {
+    inner.fail(true);
+    session.emit('run.started', { run: 'r' });
+    await emitter.flush({ timeoutMs: 60_000 });
+  }
+  for (const { inner, emitter, send } of workers) {
+    inner.fail(undefined);
+    send.mockClear();
+    await emitter.flush({ timeoutMs: 60_000 });
+    await emitter.close();
+  }
+  const [first, second] = workers.map(({ session }) => session.name);
+  expect(workers[0]!.send.mock.calls).toMatchObject([
+    [[{ event: { session: first } }], { isForeign: false }],
+    [[{ event: { session: second } }], { isForeign: true }],
+  ]);
+  expect(workers[1]!.inner.events).toMatchObject([{ event: { session: second, type: CLAIM } }]);
+});
+
+it.each(['end', 'release'] as const)(
+  "after %s, only a later epoch is another's",
+  async (action) => {
+    const { session, claims } = await start();
+    session[action]();
+    const owns = (epoch: number) => claims.owns(buildWire({ session: session.name, epoch }));
+    expect([owns(0), owns(1)]).toEqual([true, false]);
+  },
+);

@@ -167,3 +167,12 @@ it('the server lets go of an emitter that has finished, and only closes the othe
   expect(finished.close).not.toHaveBeenCalled();
   expect(running.close).toHaveBeenCalledOnce();
 });
+
+it("aep.transport stores another process's spooled Events without claiming them", async () => {
+  const { aep, client, startAgent, find } = await start({ token });
+  const own = aep.transport.fork();
+  await startAgent({ transport: { attach: own.attach.bind(own), send: own.send.bind(own) } });
+  await own.send([buildWire({ session: 'dead', type: 'session.started' })], { isForeign: true });
+  await find('dead', 'session.started');
+  expect(await client.roster()).toEqual([]);
+});
