@@ -1,6 +1,8 @@
-import { timeMs } from '@aepkit/envelope';
+import { type AepEvent, timeMs } from '@aepkit/envelope';
+import { idTimeMs } from '@aepkit/envelope/internal';
 import type { EventLog } from '@aepkit/hub';
 import { replayRemaining } from '@aepkit/hub/internal';
+import { CLAIM_TYPE } from '@aepkit/taxonomy/internal';
 
 import type { OpenStore } from './definition.js';
 
@@ -11,14 +13,24 @@ import type { OpenStore } from './definition.js';
 export async function findStoreStart(store: OpenStore): Promise<number | undefined> {
   const oldest = await (store.oldestTime?.() ?? readFirstTime(store.events));
   const now = Date.now();
-  const start = oldest ?? now;
+  // Emitters resend a few old Events to a new log in memory, but not those in between.
+  const earliest = store.events.durable === true ? -Infinity : Math.floor(performance.timeOrigin);
+  const start = oldest === undefined ? now : Math.max(oldest, earliest);
   return start <= now ? start / 1000 : undefined;
 }
 
 async function readFirstTime(log: EventLog): Promise<number | undefined> {
   for await (const chunk of replayRemaining(log, 0, log.offset(), { skipEvicted: true })) {
     const first = chunk === 'gap' ? undefined : chunk.find((step) => step.type === 'event');
-    if (first !== undefined) return timeMs(first.wire.event.time);
+    if (first !== undefined) return emittedAt(first.wire.event);
   }
   return undefined;
+}
+
+/**
+ * A claim repeats an old `time`, but its id has the true one. Skipping claims instead could mean
+ * reading the whole store.
+ */
+function emittedAt({ type, id, time }: AepEvent): number | undefined {
+  return type === CLAIM_TYPE ? idTimeMs(id) : timeMs(time);
 }

@@ -11,7 +11,7 @@ export {
   isVendorType,
 } from './event-type.js';
 export { checkExtensions, CORE_ATTRIBUTES, isExtensionName } from './extensions.js';
-export { createIdFactory } from './id.js';
+export { createIdFactory, idTimeMs } from './id.js';
 export { decodeUtf8, isLargerThan } from './input.js';
 export { toEventItem } from './items.js';
 export {

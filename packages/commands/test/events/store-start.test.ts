@@ -1,10 +1,11 @@
 import { startRelay } from '@aepkit/relay';
 import { buildWire, tempDir } from '@aepkit/testkit';
-import { expect, it, onTestFinished } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 
 import { aepIn } from '../support.js';
 
 it('tail --since says if the store starts later, whatever the filter matches', async () => {
+  using _processStart = vi.spyOn(performance, 'timeOrigin', 'get').mockReturnValue(0);
   await using home = await tempDir();
   const aep = aepIn(home.path);
   const relay = await startRelay({ port: 0, buffer: 2, 'local-read': 'full' });
