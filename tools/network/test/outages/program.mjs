@@ -136,6 +136,39 @@ const PROGRAMS = {
     await emitAll((direct) => spoolTransport({ path: 'spool', transport: direct }));
   },
 
+  /** Each turn waits to be allowed a call, and then to be stopped. */
+  async agent() {
+    const { createEmitter, SESSION_COMMANDS } = await import('@aepkit/emitter');
+    const { webSocketTransport } = await import('@aepkit/emitter/websocket');
+    const emitter = createEmitter({
+      agent: 'test',
+      transport: webSocketTransport({ url: address, token, onStatus }),
+      accepts: SESSION_COMMANDS,
+    });
+    async function takeTurn(number) {
+      const session = await emitter.session({ prefix: number });
+      const run = session.startRun();
+      const stopped = once(run.signal, 'abort');
+      const { option } = await session.ask({ prompt: 'Refund?', run: run.id });
+      if (option === 'allow') console.error(`got ${number}`);
+      await stopped;
+      run.fail(run.signal.reason);
+    }
+    async function askUntilStdinEnds() {
+      const session = await emitter.session({ prefix: 'withdrawn' });
+      const withdrawal = new AbortController();
+      process.stdin.resume().on('end', () => withdrawal.abort());
+      const { outcome } = await session.ask({ prompt: 'Still there?', signal: withdrawal.signal });
+      console.error(outcome);
+    }
+    const done = Promise.all([takeTurn(0), takeTurn(1), askUntilStdinEnds()]);
+    await setImmediate();
+    await emitter.flush({ timeoutMs: Infinity });
+    console.error('asked');
+    await done;
+    await emitter.close();
+  },
+
   async pusher() {
     const peer = await connectPeer();
     await sendAll(

@@ -8,7 +8,7 @@ import { webSocketAcceptor } from '@aepkit/subscription-model/websocket';
 import { connect, loadIdentity, serve } from '@aepkit/weida';
 import { Broker } from '@aepkit/weida/broker';
 
-const { name, transport, address, listen, port } = JSON.parse(process.argv[2]);
+const { name, transport, address, listen, port, token } = JSON.parse(process.argv[2]);
 const options = transport === 'QUIC' ? { identity: await loadIdentity('key.pem') } : {};
 
 /** Takes Events as the apps do, so that a test can feed every server in the same way. */
@@ -21,6 +21,12 @@ function acceptEvents(onEvent) {
 }
 
 const SERVERS = {
+  async createServer() {
+    const aep = (await import('@aepkit/server')).createServer({ token });
+    process.once('SIGTERM', () => aep.close());
+    console.error(`ready at ${await aep.listen(port)}`);
+  },
+
   async puller() {
     const jobs = (await serve(listen, options)).pull('/jobs');
     console.error(`ready at ${listen}`);

@@ -1,6 +1,7 @@
-// What happens to the server while a program sends or receives numbered messages.
+// What happens to the server while a program sends or receives numbered messages, or waits.
 import { setTimeout } from 'node:timers/promises';
 
+import type { AepEvent } from '@aepkit/envelope';
 import type { Launched } from '@aepkit/testkit';
 import { expect, vi } from 'vitest';
 
@@ -11,13 +12,17 @@ import { numbersOf, type Stage } from './stage.js';
  * - `gap`: the same, but the program was told that some may be missing.
  * - `reported`: the program was told why it couldn't deliver, and was able to exit.
  * - `spooled`: the program exited with the undelivered Events on disk.
+ * - `reached`: an open and a fresh tab each allowed a call, which ran once, and stopped its turn.
  */
-export type Outcome = 'delivered' | 'gap' | 'reported' | 'spooled';
+export type Outcome = 'delivered' | 'gap' | 'reported' | 'spooled' | 'reached';
 export type Situation = keyof typeof SITUATIONS;
+type Tab = ReturnType<Stage['openTab']>;
 
 const COUNT = 10;
 /** Longer than the second that weida gives whatever it doesn't promise to wait for. */
 const BUSY_MS = 2500;
+/** By then, an idle emitter waits at least eight seconds between attempts. */
+const OUTAGE_MS = 20_000;
 const PATIENTLY = { timeout: 60_000 };
 
 export const SITUATIONS = {
@@ -86,7 +91,66 @@ export const SITUATIONS = {
     expect(numbersOf(first)).toEqual([0]);
     return judgeReceiver(stage, stage.startProgram(), 1);
   },
+
+  'is deployed': (stage) => interruptAgent(stage, 'SIGTERM', 0),
+  'is killed': (stage) => interruptAgent(stage, 'SIGKILL', 0),
+  'stays down': (stage) => interruptAgent(stage, 'SIGKILL', OUTAGE_MS),
 } satisfies Record<string, (stage: Stage) => Promise<Outcome>>;
+
+/** Restarts the server while two turns wait. A third question is withdrawn in the meantime. */
+async function interruptAgent(
+  stage: Stage,
+  signal: NodeJS.Signals,
+  downMs: number,
+): Promise<Outcome> {
+  const server = await stage.startServer();
+  const agent = stage.startProgram();
+  await agent.output(/asked/);
+  const open = stage.openTab();
+  await untilOffered(open, { requests: 3, runs: 2 });
+
+  await server.stop(signal);
+  agent.child.stdin!.end();
+  await agent.output(/dismissed/);
+  await setTimeout(downMs);
+  await stage.startServer();
+
+  // Only a long outage puts the backoff on trial, by answering before the agent is back.
+  if (downMs === 0) await agent.output(/^open$[^]*^open$/m);
+  await allowAndStop(open, 0);
+  const fresh = stage.openTab();
+  await untilOffered(fresh, { requests: 1, runs: 1 });
+  await allowAndStop(fresh, 1);
+  expect(await agent.exit).toMatchObject({ code: 0 });
+  expect(numbersOf(agent)).toEqual([0, 1]);
+  expect(JSON.stringify(fresh.offers)).not.toContain('withdrawn');
+
+  for (const tab of [open, fresh]) {
+    await untilOffered(tab, { requests: 0, runs: 0 });
+    await tab.client.close();
+    const events = await tab.events;
+    expect(new Set(events.map(({ id }) => id)).size).toBe(events.length);
+    expect(events.filter(({ type }) => type === 'attention.answered')).toHaveLength(2);
+  }
+  return 'reached';
+}
+
+async function allowAndStop({ client, offers }: Tab, turn: number): Promise<void> {
+  const { requests, runs } = offers.at(-1)!;
+  const isInTurn = ({ session }: AepEvent) => session!.startsWith(`${turn}/`);
+  await client.respond(requests.find(isInTurn)!, { option: 'allow' });
+  await client.cancel(runs.find(isInTurn)!);
+}
+
+function untilOffered({ offers }: Tab, counts: { requests: number; runs: number }): Promise<void> {
+  return vi.waitFor(() => {
+    const { requests, runs, gone } = offers.at(-1) ?? {};
+    expect({ requests: requests?.length, runs: runs?.length, gone }).toEqual({
+      ...counts,
+      gone: [],
+    });
+  }, PATIENTLY);
+}
 
 /** Lets the first message arrive, and signals the server. The program sends the rest and closes. */
 async function interruptSender(stage: Stage, signal: NodeJS.Signals, options = {}) {

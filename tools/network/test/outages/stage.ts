@@ -1,16 +1,25 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 
+import { connect as connectSocket, type Pending } from '@aepkit/client';
 import { connect } from '@aepkit/client/http';
 import { buildSession, type Launched, launchNode, reservePort, tempDir } from '@aepkit/testkit';
+import { startNats } from '@aepkit/testkit/nats';
+import { startPostgres } from '@aepkit/testkit/postgres';
 import { reserveUdpPort } from '@aepkit/testkit/quic';
 import { loadIdentity, unixAddress } from '@aepkit/weida';
 
 /** A function of `program.mjs`, its transport, and an app or a function of `server.mjs`. */
 export type Setup = [
-  program: 'client' | 'emitter' | 'spooler' | 'pusher' | 'reader' | 'consumer' | 'worker',
+  program: 'client' | 'emitter' | 'spooler' | 'pusher' | 'reader' | 'consumer' | 'worker' | 'agent',
   transport: 'HTTP' | 'WebSocket' | 'MQTT' | 'Unix' | 'QUIC' | 'pipes',
-  server: 'collector' | 'relay' | 'puller' | 'broker' | 'producer',
+  server:
+    | `${'' | 'PostgreSQL ' | 'JetStream '}collector`
+    | 'relay'
+    | 'createServer'
+    | 'puller'
+    | 'broker'
+    | 'producer',
 ];
 export type Stage = Awaited<ReturnType<typeof createStage>>;
 
@@ -28,12 +37,14 @@ export async function createStage([programName, transport, serverName]: Setup) {
   const port = await reservePort();
   const url = `http://127.0.0.1:${port}`;
   const { address = url, listen, flags = [] } = await prepare(transport, dir.path);
+  const database = await startDatabase(serverName);
+  const tabs: { close(): Promise<void> }[] = [];
   const processes: Launched[] = [];
   let server: Launched;
   let published = 0;
 
   function launch(script: string, args: string[]): Launched {
-    const env = { HOME: dir.path, AEP_DATA: dir.file('data'), AEP_TOKEN: token };
+    const env = { HOME: dir.path, AEP_DATA: dir.file('data'), AEP_TOKEN: token, ...database?.env };
     const launched = launchNode(script, { args, env, cwd: dir.path });
     processes.push(launched);
     return launched;
@@ -46,11 +57,12 @@ export async function createStage([programName, transport, serverName]: Setup) {
 
   return {
     async startServer() {
-      const app = join(ROOT, `apps/${serverName}/bin/aep-${serverName}.js`);
+      const name = database === undefined ? serverName : 'collector';
+      const app = join(ROOT, `apps/${name}/bin/aep-${name}.js`);
       server =
-        serverName === 'collector' || serverName === 'relay'
+        name === 'collector' || name === 'relay'
           ? launch(app, ['--port', String(port), '--subscriptions', ...flags])
-          : launchOwn('server.mjs', { name: serverName });
+          : launchOwn('server.mjs', { name });
       await server.output(/ready at/);
       return server;
     },
@@ -62,6 +74,19 @@ export async function createStage([programName, transport, serverName]: Setup) {
         program.child.stdout!.pipe(server.child.stdin!);
       }
       return program;
+    },
+
+    /** Follows the server as a page does, and records its Events and all that it has offered. */
+    openTab() {
+      const client = connectSocket(url, { token });
+      tabs.push(client);
+      const offers: Pending[] = [];
+      const onPending = (pending: Pending) => void offers.push(pending);
+      return {
+        client,
+        offers,
+        events: Array.fromAsync(client.subscribe({ from: 'all', onPending })),
+      };
     },
 
     /** Gives the server more messages for the program. */
@@ -92,12 +117,26 @@ export async function createStage([programName, transport, serverName]: Setup) {
     },
 
     async remove() {
+      await Promise.all(tabs.map((tab) => tab.close()));
       // A process isn't closed until its output has been read.
       for (const { child } of processes) child.stdout!.unpipe().resume();
       await Promise.all(processes.map((each) => each.stop('SIGKILL')));
+      await database?.remove();
       await dir.remove();
     },
   };
+}
+
+/** Starts a collector's database, if it has one, and returns the variables that lead there. */
+async function startDatabase(server: Setup[2]) {
+  if (server === 'PostgreSQL collector') {
+    const { url, password, remove } = await startPostgres();
+    return { remove, env: { AEP_STORE: url, PGPASSWORD: password } };
+  }
+  if (server !== 'JetStream collector') return undefined;
+  const { url, remove } = await startNats();
+  const plugin = join(ROOT, 'packages/log-nats/dist/plugin.js');
+  return { remove, env: { AEP_STORE: url, AEP_PLUGINS: plugin } };
 }
 
 /** Returns the addresses and an app's flags, for a transport that doesn't use the HTTP port. */

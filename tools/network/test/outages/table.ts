@@ -1,5 +1,7 @@
 // Stopping, restarting or falling behind loses and repeats nothing. Each cell is a test between
 // real processes: `situations.ts` has the columns, and says what the outcomes mean.
+import { hasNats } from '@aepkit/testkit/nats';
+import { hasPostgres } from '@aepkit/testkit/postgres';
 import { hasQuic } from '@aepkit/testkit/quic';
 import { needs } from '@aepkit/testkit/system';
 import { it } from 'vitest';
@@ -40,10 +42,20 @@ const RECEIVING: Table = [
   ['worker',   'QUIC',      'broker',    'delivered', '',             'delivered'],
 ];
 
-/** These outlast the default timeouts, which takes up to two minutes. */
-const SLOW: readonly Situation[] = ['is gone', 'hangs', 'is far ahead'];
+// prettier-ignore
+const WAITING: Table = [
+  [                                              'is deployed', 'is killed', 'stays down'],
+  ['agent', 'WebSocket', 'relay',                'reached',     'reached',   'reached'],
+  ['agent', 'WebSocket', 'createServer',         'reached',     'reached',   'reached'],
+  ['agent', 'WebSocket', 'collector',            'reached',     'reached',   'reached'],
+  ['agent', 'WebSocket', 'PostgreSQL collector', 'reached',     'reached',   'reached'],
+  ['agent', 'WebSocket', 'JetStream collector',  'reached',     'reached',   'reached'],
+];
 
-const CASES = [SENDING, RECEIVING].flatMap(([columns, ...rows]) =>
+/** These outlast the default timeouts, which takes up to two minutes. */
+const SLOW: readonly Situation[] = ['is gone', 'hangs', 'is far ahead', 'stays down'];
+
+const CASES = [SENDING, RECEIVING, WAITING].flatMap(([columns, ...rows]) =>
   rows.flatMap(([program, transport, server, ...outcomes]) =>
     outcomes.map((outcome, at) => [program, transport, server, columns[at]!, outcome] as const),
   ),
@@ -60,6 +72,8 @@ export function testOutages({ slow }: { readonly slow: boolean }): void {
     { timeout: 300_000 },
     async ([program, transport, server, situation, outcome], { expect, onTestFinished, skip }) => {
       skip(transport === 'QUIC' && !hasQuic, 'needs npm run build:quic');
+      skip(server === 'PostgreSQL collector' && !hasPostgres, 'needs PostgreSQL');
+      skip(server === 'JetStream collector' && !hasNats, 'needs nats-server');
       const stage = await createStage([program, transport, server]);
       onTestFinished(() => stage.remove());
       expect(await SITUATIONS[situation](stage)).toBe(outcome);
