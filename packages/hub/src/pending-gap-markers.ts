@@ -1,6 +1,6 @@
 import type { Delivery } from '@aepkit/binding';
 import { comparePositions, positionOf, type SeqPosition } from '@aepkit/envelope';
-import { hasGapBefore } from '@aepkit/replay-buffer/internal';
+import { hasGapBefore, nextToCheck } from '@aepkit/replay-buffer/internal';
 import { BoundedMap } from '@aepkit/utils';
 
 import type { Exhausted } from './event-log.js';
@@ -78,11 +78,14 @@ export class PendingGapMarkers {
       if (position === undefined) continue;
       const isDue = ({ from }: GapCondition): boolean =>
         from === undefined || comparePositions(position, from) >= 0;
-      for (const subscription of this.#bySession.get(position.session)?.keys() ?? []) {
+      for (const subscription of [...(this.#bySession.get(position.session)?.keys() ?? [])]) {
         const due = this.#take(position.session, subscription, isDue);
         if (due.some(({ after }) => after === undefined || hasGapBefore(event, after))) {
           yield { marker: position, subscription };
+          continue;
         }
+        const after = due[0]?.after && nextToCheck(event, due[0].after);
+        if (after !== undefined) this.add(position.session, subscription, { after });
       }
     }
   }

@@ -58,7 +58,8 @@ export interface ReplayHint {
  *
  * If the buffer knows nothing about the session, `after` also holds the requested position. In that
  * case, send no marker if the next live Event starts the session, directly follows `after`, or is
- * no later than it.
+ * no later than it. If that Event starts a run or question, it may be a resend, so check the next
+ * one too.
  */
 export type Replayed =
   | { readonly type: 'event'; readonly wire: WireEvent; readonly offset?: number }

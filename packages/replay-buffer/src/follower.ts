@@ -21,7 +21,7 @@ import {
 
 import type { Replayed, ReplayHint } from './contracts.js';
 import { ReplayEvictedError } from './errors.js';
-import { hasGapBefore } from './positions.js';
+import { hasGapBefore, nextToCheck } from './positions.js';
 
 const DEFAULT_LIMITS = { maxQueuedBytes: 16 * 1024 * 1024 };
 
@@ -255,7 +255,10 @@ export class Follower implements AsyncIterableIterator<StreamItem> {
     if (earliest === undefined) return [entry];
     const due = this.#takeDueGaps(earliest);
     const hasGap = due.some(({ after }) => after === undefined || hasGapBefore(event, after));
-    return hasGap ? [{ type: 'exhausted', ...earliest }, entry] : [entry];
+    if (hasGap) return [{ type: 'exhausted', ...earliest }, entry];
+    const after = due[0]?.after && nextToCheck(event, due[0].after);
+    if (after !== undefined) this.#addGap(earliest.session, { after, bytes: 0 });
+    return [entry];
   }
 
   #addGap(session: string, gap: PendingGap): void {

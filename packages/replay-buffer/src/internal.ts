@@ -1,3 +1,3 @@
 export { wantsSession } from './hint.js';
 export { Losses } from './losses.js';
-export { hasGapBefore } from './positions.js';
+export { hasGapBefore, nextToCheck } from './positions.js';

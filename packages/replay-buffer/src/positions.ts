@@ -17,6 +17,24 @@ export function hasGapBefore(event: AepEvent, after: SeqPosition): boolean {
   return comparePositions(position, after) > 0 && !isNextPosition(position, after);
 }
 
+/**
+ * After a restart, an emitter resends the starts of its open runs and questions, but nothing in
+ * between. So at the head of a session, these don't show that what came after them was kept.
+ */
+export function mayBeResent(type: string | undefined): boolean {
+  return type === 'run.started' || type === 'attention.requested';
+}
+
+/**
+ * Call this if {@link hasGapBefore} finds none. If the Event may be a resend, it returns the
+ * position to check the next one against.
+ */
+export function nextToCheck(event: AepEvent, after: SeqPosition): SeqPosition | undefined {
+  if (!mayBeResent(event.type)) return undefined;
+  const position = positionOf(event);
+  return isBelow(after, position) ? position : after;
+}
+
 /** Returns the highest position before another one, or `undefined` if there is none. */
 export function previousPosition({ epoch, seq }: SeqPosition): SeqPosition | undefined {
   if (seq > 0) return { epoch, seq: seq - 1 };

@@ -4,7 +4,7 @@ import type { Contents } from './contents.js';
 import type { Replayed, ReplayFrom, ReplayHint } from './contracts.js';
 import { ReplayEvictedError } from './errors.js';
 import { wantsSession } from './hint.js';
-import { isBelow } from './positions.js';
+import { isBelow, mayBeResent } from './positions.js';
 import type { SessionBuffer } from './session-buffer.js';
 import { lowestRun, SortedRun } from './sorted-run.js';
 import type { StoredEvent } from './stored-event.js';
@@ -125,8 +125,10 @@ export class Replay {
   #sessionEnd(session: string, after: SeqPosition | undefined): Replayed {
     const end = { type: 'session-end', session } as const;
     // Read again, since the buffer may have changed between the chunks.
-    const { groups, evicted } = this.#contents;
-    const isKnown = groups.has(session) || evicted.positions(session).length > 0;
+    const hasOnlyResends = this.#contents
+      .buffersOf(session)
+      .every(({ events: { last } }) => mayBeResent(last?.type) && isBelow(last, after));
+    const isKnown = !hasOnlyResends || this.#contents.evicted.positions(session).length > 0;
     if (after === undefined || isKnown) return end;
     return { ...end, gap: true, after: { epoch: after.epoch, seq: after.seq } };
   }

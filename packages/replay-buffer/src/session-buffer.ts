@@ -9,7 +9,7 @@ import { compareStored, isNextPosition } from '@aepkit/envelope/internal';
 import type { BoundedMap } from '@aepkit/utils';
 
 import { FOREIGN_OVERHEAD_BYTES, nameBytes, SESSION_OVERHEAD_BYTES } from './memory.js';
-import { isBelow } from './positions.js';
+import { isBelow, mayBeResent } from './positions.js';
 import { SortedList } from './sorted-list.js';
 import { type Owner, StoredEvent, type StoreOptions } from './stored-event.js';
 import { detachString } from './stored-text.js';
@@ -106,9 +106,10 @@ export class SessionBuffer {
   /**
    * Whether any Events after a position are missing. Once something has been evicted, `evictedTo`
    * decides. Before that, they are if we never saw the session start, and there's room for an Event
-   * between the position and the earliest stored one.
+   * between the position and the earliest stored one. A jump after resent Events counts too.
    */
   hasGapAfter(position: SeqPosition): boolean {
+    if (this.#hasGapAfterResends(position)) return true;
     if (this.evictedTo !== undefined) return comparePositions(position, this.evictedTo) < 0;
     const { first } = this.events;
     return (
@@ -117,6 +118,16 @@ export class SessionBuffer {
       comparePositions(position, first) < 0 &&
       !isNextPosition(first, position)
     );
+  }
+
+  #hasGapAfterResends(position: SeqPosition): boolean {
+    let previous: SeqPosition | undefined;
+    for (const event of this.events) {
+      if (previous && isBelow(previous, event) && !isNextPosition(event, previous)) return true;
+      if (!mayBeResent(event.type)) break;
+      previous = isBelow(event, position) ? position : event;
+    }
+    return false;
   }
 }
 

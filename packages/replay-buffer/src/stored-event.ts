@@ -40,8 +40,8 @@ export class StoredEvent implements StoredPosition {
   readonly bytes: number;
   /** Becomes `false` on eviction. */
   isStored = true;
+  readonly type: string | undefined;
   #text: StoredText;
-  readonly #type: string | undefined;
 
   constructor(wire: WireEvent, options: StoreOptions) {
     const { owner, position, offset, copy, type, extraBytes = 0 } = options;
@@ -56,16 +56,16 @@ export class StoredEvent implements StoredPosition {
     const idBytes = sharedId === undefined ? nameBytes(id) : 0;
     this.bytes = bytes + idBytes + EVENT_OVERHEAD_BYTES + extraBytes;
     this.#text = text;
-    this.#type = type;
+    this.type = type;
   }
 
   /** Returns the Event as it was received. */
   wire(): WireEvent {
     const json = restoreText(this.#text);
-    if (this.#type === undefined) return { event: parseStored(json), json };
+    if (this.type === undefined) return { event: parseStored(json), json };
     const { session, source } = this.owner;
     return new ReplayedEvent(json, {
-      type: this.#type,
+      type: this.type,
       source,
       session,
       epoch: this.epoch,
