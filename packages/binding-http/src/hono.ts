@@ -1,7 +1,7 @@
 // `@aepkit/binding-http/hono`: routes for a backend. It's the only entry that needs Hono.
 import type { Backend, Caller } from '@aepkit/binding';
 import { assertBackend } from '@aepkit/binding/internal';
-import { defined } from '@aepkit/utils';
+import { checkOptionNames, defined, type OptionNames } from '@aepkit/utils';
 import { type Context, Hono } from 'hono';
 
 import { corsHeaders, preflightHeaders } from './cors.js';
@@ -39,6 +39,8 @@ export interface HttpBindingOptions {
     HttpEndpoints | ((requestPath: string) => Readonly<Record<string, string>>) | undefined;
 }
 
+const OPTIONS: OptionNames<HttpBindingOptions> = { endpoints: true };
+
 interface Route {
   readonly backend: Backend;
   readonly endpointsAt: (requestPath: string) => HttpEndpoints;
@@ -60,8 +62,10 @@ interface Route {
  * serve({ fetch: httpBinding(backend).fetch, port: 4319, hostname: '127.0.0.1' });
  * ```
  */
-export function httpBinding(backend: Backend, { endpoints = {} }: HttpBindingOptions = {}): Hono {
+export function httpBinding(backend: Backend, options: HttpBindingOptions = {}): Hono {
   assertBackend('httpBinding', backend);
+  checkOptionNames('httpBinding', options, OPTIONS);
+  const { endpoints = {} } = options;
   const endpointsAt = typeof endpoints === 'function' ? endpoints : fixedEndpoints(endpoints);
   const events = { backend, endpointsAt, acceptsEvents: true };
   const discovery = { backend, endpointsAt, acceptsEvents: false };

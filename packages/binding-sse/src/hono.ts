@@ -1,6 +1,7 @@
 // `@aepkit/binding-sse/hono`: the route for a backend. It's the only entry that needs Hono.
 import { type Backend, type Caller, honoRequestInfo } from '@aepkit/binding';
 import { assertBackend, toStreamError } from '@aepkit/binding/internal';
+import { checkOptionNames, type OptionNames } from '@aepkit/utils';
 import { Hono } from 'hono';
 
 import { readParameters } from './parameters.js';
@@ -10,6 +11,8 @@ import { type HeartbeatOptions, resolveHeartbeat, subscribe } from './subscribe.
 
 /** Options of {@link sseBinding}. */
 export type SseBindingOptions = HeartbeatOptions;
+
+const OPTIONS: OptionNames<SseBindingOptions> = { heartbeatMs: true };
 
 const PREFLIGHT_HEADERS = {
   'Access-Control-Allow-Methods': 'GET',
@@ -34,6 +37,7 @@ const PREFLIGHT_HEADERS = {
  */
 export function sseBinding(backend: Backend, options: SseBindingOptions = {}): Hono {
   assertBackend('sseBinding', backend);
+  checkOptionNames('sseBinding', options, OPTIONS);
   const heartbeatMs = resolveHeartbeat(options);
   const app = new Hono();
   app.all('/stream', async (c) => {

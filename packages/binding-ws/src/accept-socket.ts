@@ -29,7 +29,11 @@ import {
 } from '@aepkit/utils';
 import { isTemporaryStatus } from '@aepkit/utils/http';
 
-import { resolveBindingOptions, type WebSocketBindingOptions } from './binding-options.js';
+import {
+  BINDING_OPTIONS,
+  resolveBindingOptions,
+  type WebSocketBindingOptions,
+} from './binding-options.js';
 import { ServerConnection } from './server-connection.js';
 import { type AcceptedSocket, standardWire } from './standard-wire.js';
 
@@ -84,14 +88,10 @@ const OPTIONS: OptionNames<AcceptOptions> = {
   onEvents: true,
   source: true,
   capabilities: true,
-  identity: true,
   applies: true,
   onError: true,
-  pingIntervalMs: true,
-  idleTimeoutMs: true,
-  closeGraceMs: true,
-  maxMessageBytes: true,
   maxEventBytes: true,
+  ...BINDING_OPTIONS,
 };
 
 /**

@@ -1,4 +1,4 @@
-import { fitToHeap, type Optional, resolveLimits } from '@aepkit/utils';
+import { fitToHeap, type Optional, type OptionNames, resolveLimits } from '@aepkit/utils';
 
 const LIMITS = {
   /**
@@ -72,6 +72,8 @@ export interface WebSocketBindingOptions extends Optional<typeof LIMITS> {
   readonly identity?:
     { readonly agent: string; readonly instance?: string | undefined } | undefined;
 }
+
+export const BINDING_OPTIONS: OptionNames<WebSocketBindingOptions> = { identity: true, ...LIMITS };
 
 export type ResolvedBindingOptions = WebSocketBindingOptions &
   typeof LIMITS &

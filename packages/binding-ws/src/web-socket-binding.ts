@@ -3,12 +3,13 @@ import type { Duplex } from 'node:stream';
 
 import { type Backend, type Caller, FairBudget, requestInfo, RouteError } from '@aepkit/binding';
 import { assertBackend, assertUpgrade, toStreamError } from '@aepkit/binding/internal';
-import { after, backgroundTimers, Tally, Wakeup } from '@aepkit/utils';
+import { after, backgroundTimers, checkOptionNames, Tally, Wakeup } from '@aepkit/utils';
 import { queryParameters } from '@aepkit/utils/http';
 import { rejectUpgrade } from '@aepkit/utils/upgrade';
 import type { WebSocket, WebSocketServer } from 'ws';
 
 import {
+  BINDING_OPTIONS,
   resolveBindingOptions,
   type ResolvedBindingOptions,
   type WebSocketBindingOptions,
@@ -37,6 +38,7 @@ export function webSocketBinding(
   options: WebSocketBindingOptions = {},
 ): WebSocketBinding {
   assertBackend('webSocketBinding', backend);
+  checkOptionNames('webSocketBinding', options, BINDING_OPTIONS);
   return new WebSocketBinding(
     backend,
     resolveBindingOptions(options, backend.limits.maxEventBytes),

@@ -10,7 +10,7 @@ import type {
   WireEvent,
   WithheldItem,
 } from '@aepkit/envelope';
-import { parseJson, toWireEvent } from '@aepkit/envelope/internal';
+import { consumerQueries, parseJson, toWireEvent } from '@aepkit/envelope/internal';
 import {
   abortable,
   backgroundTimers,
@@ -137,6 +137,7 @@ function toQuery({ interest, signal }: Subscriber, { applies = [] }: SourceOptio
   const restrictsContent = capture !== undefined && capture !== 'full';
   if (restrictsEvents && !applies.includes('filter')) throw unsupported('filter');
   if (restrictsContent && !applies.includes('capture')) throw unsupported('capture');
+  consumerQueries.set(signal, { filter, capture });
   return { from, live: interest.live !== false, filter, capture, signal };
 }
 
@@ -183,6 +184,7 @@ async function deliver(
 
 /** Returns whether the sink has room for more. */
 function write(item: SourceItem, sink: Sink, id: string): boolean {
+  if (isUntouched(item)) return sink.write(batchOf(item));
   // The size was limited when the Event was accepted.
   if (!isNotice(item)) return sink.write(batchOf(toWireEvent(item, { maxBytes: Infinity })));
   if (item.type === 'withheld') return true;
@@ -200,4 +202,9 @@ async function drainsInTime(sink: Sink, signal: AbortSignal): Promise<boolean> {
 function isNotice(item: SourceItem): item is ExhaustedItem | WithheldItem {
   const type = own(item, 'type');
   return type === 'exhausted' || type === 'withheld';
+}
+
+/** A buffer's item knows if nobody has read it. A check would parse it again for each consumer. */
+function isUntouched(item: unknown): item is WireEvent & { readonly isUntouched: true } {
+  return isObject(item) && item.isUntouched === true;
 }

@@ -7,13 +7,13 @@ import {
   isInstance,
   isNonEmptyString,
   isObject,
+  notify,
   own,
   sanitizeLine,
 } from '@aepkit/utils';
 
 import { MAX_TEXT_LENGTH } from './draft.js';
 import type { DescribeError } from './run-types.js';
-import { notify } from './warnings.js';
 
 export const describeNothing: DescribeError = () => undefined;
 

@@ -1,7 +1,5 @@
 import { type AepEvent, SEVERITIES, type Severity, severityOf } from '@aepkit/envelope';
-import { defined } from '@aepkit/utils';
-
-import { notify } from './warnings.js';
+import { defined, notify } from '@aepkit/utils';
 
 /** How many Events a {@link Loss} lists individually. */
 const MAX_NAMED_LOSSES = 100;

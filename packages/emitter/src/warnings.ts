@@ -1,7 +1,5 @@
 import { BoundedMap, MAX_CAUSES, oncePerCause, printWarning, type Warn } from '@aepkit/utils';
 
-export { notify, oncePerCause, printWarning, type Warn } from '@aepkit/utils';
-
 /** Shared by the whole process, since a server may create an emitter for each request. */
 export const warnOnConsole: Warn = oncePerCause(printWarning);
 

@@ -131,7 +131,7 @@ it.each([
   fakeRandom(jitter);
   const { session, longestWait } = await start();
   if (open === 'run') session.startRun();
-  else void session.ask('May I?');
+  else session.ask('May I?').catch(() => undefined);
   expect(await longestWait(down)).toBe(ms);
 });
 
@@ -183,7 +183,7 @@ it('a run that starts during an outage is sent once, as soon as that ends', asyn
 
 it('a new log in memory gets the open starts unchanged, and only once', async () => {
   const { session, sockets, replace } = await start();
-  void session.ask({ prompt: 'May I?', run: session.startRun().id });
+  session.ask({ prompt: 'May I?', run: session.startRun().id }).catch(() => undefined);
   session.emit('progress.status');
   for (const id of ['second', 'third']) {
     const [socket] = await replace(inMemory(id));

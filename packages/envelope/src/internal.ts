@@ -22,7 +22,14 @@ export {
   isSeverity,
   severityRank,
 } from './levels.js';
-export { batchFor, toWireEvent, toWireEvents, trustBatch, trustMethod } from './outgoing.js';
+export {
+  batchFor,
+  isTrustedMethod,
+  toWireEvent,
+  toWireEvents,
+  trustBatch,
+  trustMethod,
+} from './outgoing.js';
 export { parseStored } from './parse-event.js';
 export { DEFAULT_MAX_BYTES, DEFAULT_MAX_DEPTH, parseJson } from './parse-json.js';
 export {
@@ -34,6 +41,7 @@ export {
   lowestPositions,
   type StoredPosition,
 } from './position.js';
+export { consumerQueries } from './queries.js';
 export { hasSessionPrefix } from './session-prefix.js';
 export { isSource } from './source.js';
 export { isRfc3339 } from './time.js';

@@ -21,8 +21,8 @@ const trustedMethods = new WeakSet<object>();
 export function toWireEvent(input: OutgoingEvent, options?: ParseOptions): WireEvent {
   if (typeof input === 'string') return parseEvent(input, options);
   if (Array.isArray(input)) throw new TypeError('pass one Event here, instead of a list');
-  if (isUntouched(input)) return input as WireEvent;
   if (!isWireEvent(input)) return wireEvent(input, options);
+  if ('data' in input) throw new TypeError('an item has no data. Pass { ...item.event, data }');
   if (isConsistent(input)) return input;
   throw new TypeError(
     "this item's event and json disagree. Instead of the item, pass only the one that you changed, such as { ...item.event, data }",
@@ -45,7 +45,7 @@ export function trustBatch(batch: readonly WireEvent[]): readonly WireEvent[] {
   return batch;
 }
 
-/** Marks a method of ours that starts with {@link toWireEvents}, for {@link batchFor}. */
+/** Marks a method as ours: it doesn't change the items that it gets, or pass their trust on. */
 export function trustMethod<Name extends string, Owner extends Record<Name, object>>(
   owner: Owner,
   name: Name,
@@ -54,18 +54,20 @@ export function trustMethod<Name extends string, Owner extends Record<Name, obje
   return owner;
 }
 
+export function isTrustedMethod<Name extends string>(
+  owner: Record<NoInfer<Name>, object>,
+  name: Name,
+): boolean {
+  return trustedMethods.has(owner[name]);
+}
+
 /** {@link trustBatch}, unless the method is a user's wrapper, which may change the Events. */
 export function batchFor<Name extends string>(
   owner: Record<NoInfer<Name>, object>,
   name: Name,
   batch: readonly WireEvent[],
 ): readonly WireEvent[] {
-  return trustedMethods.has(owner[name]) ? trustBatch(batch) : batch;
-}
-
-/** An item that parses lazily knows whether it can have changed, so a replay stays unparsed. */
-function isUntouched(input: unknown): boolean {
-  return isObject(input) && input.isUntouched === true && !Object.hasOwn(input, 'isUntouched');
+  return isTrustedMethod(owner, name) ? trustBatch(batch) : batch;
 }
 
 function isConsistent({ event, json, received }: WireEvent): boolean {

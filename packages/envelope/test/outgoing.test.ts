@@ -45,10 +45,6 @@ it('a changed command is refused while it still has the text that was received',
   expect(() => toWireEvent({ ...command, ...halves })).toThrow(/disagree/);
 });
 
-it("parsed JSON can't claim to be untouched", () => {
-  expect(() => toWireEvents({ ...changed(), isUntouched: true })).toThrow(/disagree/);
-});
-
 it('a trusted batch skips the check only once', () => {
   const batch = trustBatch([changed()]);
   expect(toWireEvents(batch)).toBe(batch);
@@ -60,4 +56,8 @@ it('a batch is trusted for our own method, but not for a wrapper around it', () 
   const wrapper = { ...ours, send: (batch: unknown) => ours.send(batch) };
   expect(ours.send(batchFor(ours, 'send', [changed()]))).toHaveLength(1);
   expect(() => wrapper.send(batchFor(wrapper, 'send', [changed()]))).toThrow(/disagree/);
+});
+
+it('a payload on the item instead of its event is refused', () => {
+  expect(() => toWireEvents({ ...parseEvent(LINE), data: {} })).toThrow('{ ...item.event, data }');
 });

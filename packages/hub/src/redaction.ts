@@ -3,9 +3,16 @@
 import type { Principal } from '@aepkit/access';
 import { senderOf } from '@aepkit/access/internal/principal';
 import { captureOf, type OutgoingEvent, type WireEvent } from '@aepkit/envelope';
-import { toWireEvents } from '@aepkit/envelope/internal';
+import { isTrustedMethod, parseStored, toWireEvents } from '@aepkit/envelope/internal';
 import { gateTrusted } from '@aepkit/taxonomy/internal';
-import { checkOptionNames, type OptionNames, withResolvers } from '@aepkit/utils';
+import {
+  checkOptionNames,
+  errorMessage,
+  oncePerCause,
+  type OptionNames,
+  printWarning,
+  withResolvers,
+} from '@aepkit/utils';
 
 import type { Ceiling } from './contracts.js';
 import type { SharedBatch, SharedDelivery } from './delivery.js';
@@ -36,10 +43,30 @@ export function needsPipeline(wire: WireEvent, ceiling: Ceiling): boolean {
   return ceiling === 'redacted' && captureOf(wire.event) === 'full';
 }
 
+type Pipeline = (events: readonly WireEvent[], caller: Principal) => Promise<readonly WireEvent[]>;
+
+/**
+ * Checks what a user's pipeline returns. It works on copies, because an original that it had
+ * changed in place would look redacted to the gate, and go out with its full text.
+ */
+function guard(redact: RedactionOptions['redact']): Pipeline {
+  const warn = oncePerCause(printWarning);
+  return async (events, caller) => {
+    const copies = events.map(({ json }) => ({ event: parseStored(json), json }));
+    const redacted = await redact(copies, caller);
+    try {
+      return toWireEvents(redacted, { maxBytes: Infinity });
+    } catch (error) {
+      warn('refused', `a result of the redaction pipeline was refused: ${errorMessage(error)}`);
+      throw error;
+    }
+  };
+}
+
 /** Runs the pipeline for senders and consumers. */
 export class Redaction {
   readonly isAtIngest: boolean;
-  readonly #redact: RedactionOptions['redact'];
+  readonly #redact: Pipeline;
   /** By sender: resolves when its latest batch has reached the log. */
   readonly #tailBySender = new Map<string, Promise<unknown>>();
 
@@ -47,7 +74,7 @@ export class Redaction {
     checkOptionNames('redactWith', options, OPTIONS);
     const { at, redact } = options;
     this.isAtIngest = at === 'ingest';
-    this.#redact = redact;
+    this.#redact = isTrustedMethod(options, 'redact') ? (redact as Pipeline) : guard(redact);
   }
 
   /**
@@ -82,8 +109,7 @@ export class Redaction {
   /** Lowers Events to `redacted`. Rejects if the pipeline does. */
   async redactAll(events: readonly WireEvent[], caller: Principal): Promise<WireEvent[]> {
     const fullEvents = events.filter((wire) => needsPipeline(wire, 'redacted'));
-    const redacted = fullEvents.length === 0 ? [] : await this.#redact(fullEvents, caller);
-    const copies = toWireEvents(redacted, { maxBytes: Infinity });
+    const copies = fullEvents.length === 0 ? [] : await this.#redact(fullEvents, caller);
     const copyOf = new Map(fullEvents.map((wire, index) => [wire, copies[index]]));
     // Gate again, in case a faulty pipeline left something at `full`.
     return events.map((wire) => gateTrusted(copyOf.get(wire) ?? wire, 'redacted'));

@@ -9,12 +9,13 @@ import {
   type StreamItem,
   type WireEvent,
 } from '@aepkit/envelope';
-import { headOf } from '@aepkit/envelope/internal';
+import { consumerQueries, headOf } from '@aepkit/envelope/internal';
 import {
   checkOptionNames,
   defined,
   Fifo,
   type OptionNames,
+  own,
   resolveLimits,
   Wakeup,
 } from '@aepkit/utils';
@@ -84,17 +85,17 @@ interface PendingGap {
 
 type Chunks = Iterator<readonly Replayed[], void>;
 
-/** A stored Event that stays unparsed until someone reads `event`. */
-class ReplayedItem implements EventItem {
+/** Until someone reads `event`, a stored Event stays unparsed, and a stream needn't check it. */
+class FollowedItem implements EventItem {
   /** An own property, because `{ ...item }` would lose a getter of the class. */
   static readonly #eventProperty = {
     enumerable: true,
-    get(this: ReplayedItem): AepEvent {
+    get(this: FollowedItem): AepEvent {
       this.#event ??= this.#wire.event;
       return this.#event;
     },
     // Without a setter, code outside strict mode would lose its change in silence.
-    set(this: ReplayedItem, event: AepEvent): void {
+    set(this: FollowedItem, event: AepEvent): void {
       this.#event = event;
     },
   };
@@ -102,16 +103,18 @@ class ReplayedItem implements EventItem {
   readonly type = 'event';
   declare readonly event: AepEvent;
   readonly json: string;
+  declare readonly received?: string;
   readonly #wire: WireEvent;
   #event: AepEvent | undefined;
 
   constructor(wire: WireEvent) {
     this.json = wire.json;
+    if (wire.received !== undefined) this.received = wire.received;
     this.#wire = wire;
-    Object.defineProperty(this, 'event', ReplayedItem.#eventProperty);
+    Object.defineProperty(this, 'event', FollowedItem.#eventProperty);
   }
 
-  /** Spares writers the comparison of `event` with `json`. A copy doesn't inherit it. */
+  /** Spares a stream the comparison of `event` with `json`. A copy doesn't inherit it. */
   get isUntouched(): boolean {
     return this.#event === undefined && this.json === this.#wire.json;
   }
@@ -149,7 +152,7 @@ export class Follower implements AsyncIterableIterator<StreamItem> {
     followers: Set<Follower>,
     options: FollowOptions,
   ) {
-    checkOptionNames('follow', options, Object.hasOwn(options, 'from') ? QUERY : OPTIONS);
+    checkOptions(options);
     this.#maxQueuedBytes = resolveLimits(options, DEFAULT_LIMITS).maxQueuedBytes;
     this.#followers = followers;
     this.#sessions = readSessions(options);
@@ -237,7 +240,7 @@ export class Follower implements AsyncIterableIterator<StreamItem> {
   #replayItem(step: Replayed): StreamItem | undefined {
     if (step.type === 'event') {
       this.#creditBytes += step.wire.json.length;
-      return new ReplayedItem(step.wire);
+      return new FollowedItem(step.wire);
     }
     if (step.type === 'exhausted') return step;
     if (step.gap === true) this.#addGap(step.session, { after: step.after, bytes: 0 });
@@ -251,14 +254,15 @@ export class Follower implements AsyncIterableIterator<StreamItem> {
     }
     this.#queuedBytes -= entryBytes(entry);
     const { event } = entry;
+    const item = new FollowedItem(entry);
     const earliest = positionOf(event);
-    if (earliest === undefined) return [entry];
+    if (earliest === undefined) return [item];
     const due = this.#takeDueGaps(earliest);
     const hasGap = due.some(({ after }) => after === undefined || hasGapBefore(event, after));
-    if (hasGap) return [{ type: 'exhausted', ...earliest }, entry];
+    if (hasGap) return [{ type: 'exhausted', ...earliest }, item];
     const after = due[0]?.after && nextToCheck(event, due[0].after);
     if (after !== undefined) this.#addGap(earliest.session, { after, bytes: 0 });
-    return [entry];
+    return [item];
   }
 
   #addGap(session: string, gap: PendingGap): void {
@@ -307,6 +311,16 @@ export class Follower implements AsyncIterableIterator<StreamItem> {
     this.#gaps.clear();
     this.#wakeup.wake();
   };
+}
+
+function checkOptions(options: FollowOptions): void {
+  checkOptionNames('follow', options, QUERY);
+  const query = options.signal && consumerQueries.get(options.signal);
+  for (const name of ['filter', 'capture']) {
+    const value = own(options, name);
+    if (value === undefined || value === own(query, name)) continue;
+    throw new TypeError(`follow doesn't apply ${name}. Pass sessions, or apply it to the items`);
+  }
 }
 
 function readSessions(options: FollowOptions): ReadonlySet<string> | undefined {

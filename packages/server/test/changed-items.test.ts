@@ -126,16 +126,31 @@ describe.each(Object.entries(writers))('%s', (_, write) => {
   });
 });
 
-it("a hub stores nothing if its redaction pipeline only changes an item's event", async () => {
-  const stored = await throughServer(async (_, { hub }) => {
-    const change = (item: WireEvent) => ({
-      ...item,
-      event: { ...item.event, capture: 'redacted' as const, data: HIDDEN },
-    });
-    hub.redactWith({ at: 'ingest', redact: async (items) => items.map(change) });
-    await expect(hub.ingest([LINE], FROM)).rejects.toMatchObject({ code: 'unavailable' });
+it("a hub reveals nothing if its redaction pipeline only changes an item's event", async () => {
+  using warn = vi.spyOn(console, 'warn').mockImplementation(() => undefined);
+  await using hub = createHub();
+  hub.redactWith({
+    at: 'ingest',
+    async redact(items) {
+      for (const { event } of items) Object.assign(event, { capture: 'redacted', data: {} });
+      return items;
+    },
   });
-  expect(stored).not.toContain('tiger');
+  await expect(hub.ingest([LINE], FROM)).rejects.toMatchObject({ code: 'unavailable' });
+  const line = LINE.replace(/"type":"[^"]+"/, '"type":"x.shop.login.tried"');
+  const [lowered] = await hub.lower([line], 'redacted', principal);
+  expect(lowered?.json).not.toContain('tiger');
+  expect(warn).toHaveBeenCalledExactlyOnceWith(expect.stringMatching(REFUSAL));
+});
+
+it("one follower's change doesn't stop another from passing its item on", async () => {
+  const buffer = new ReplayBuffer();
+  const items = Promise.all([readFirst(buffer.follow()), readFirst(buffer.follow())]);
+  buffer.admit(LINE);
+  const [changed, other] = await items;
+  Object.assign(changed.event, { data: HIDDEN });
+  expect(() => gate(changed, 'full')).toThrow(REFUSAL);
+  expect(await writers.streamEvents!(other)).toContain(LINE);
 });
 
 const transports: Record<string, (url: string, aep: AepServer) => Transport | Promise<Transport>> =

@@ -158,7 +158,9 @@ const PROGRAMS = {
       const session = await emitter.session({ prefix: 'withdrawn' });
       const withdrawal = new AbortController();
       process.stdin.resume().on('end', () => withdrawal.abort());
-      const { outcome } = await session.ask({ prompt: 'Still there?', signal: withdrawal.signal });
+      const { outcome } = await session
+        .ask({ prompt: 'Still there?', signal: withdrawal.signal })
+        .catch((error) => error.cause);
       console.error(outcome);
     }
     const done = Promise.all([takeTurn(0), takeTurn(1), askUntilStdinEnds()]);

@@ -1,6 +1,6 @@
 import { toStranger } from '@aepkit/access/internal/principal';
 import { type RedactionValues, redactorOptions } from '@aepkit/config/internal/redaction';
-import { trustBatch } from '@aepkit/envelope/internal';
+import { trustMethod } from '@aepkit/envelope/internal';
 import { definePlugin, defineService, type Logger } from '@aepkit/plugin';
 import { createRedactor, type Redactor, SessionSecrets } from '@aepkit/redaction';
 
@@ -71,10 +71,8 @@ export const redactPlugin = definePlugin({
       onError: (error) => logger.error({ err: error }, 'the redaction thread failed'),
     });
     if (at !== 'off') {
-      hub.redactWith({
-        at,
-        redact: (events, caller) => pipeline.redact(events, caller).then(trustBatch),
-      });
+      const redact = pipeline.redact.bind(pipeline);
+      hub.redactWith(trustMethod({ at, redact }, 'redact'));
     }
 
     return {

@@ -74,7 +74,7 @@ describe('an incomplete export', () => {
       ],
     ],
     ['was cut by a proxy that corrects lengths', [page({ 'aep-count': '4' })]],
-    ['ends in the middle of a line', [page({}, text.slice(0, -1))]],
+    ['ends in the middle of a line', [page({}, text.slice(0, -2))]],
     ['has no Events', [page({}, '{}\n[]\n1\n')]],
     ['has lines of another version', [page({}, text.replace('"aep":"0.1"', '"aep":"1.0"'))]],
     ['is another kind of answer', [page({ 'content-type': 'text/html' })]],

@@ -95,8 +95,9 @@ export function importRoutes(
     c.res.headers.set('aep-duplicates', String(request.duplicates));
     if (request.leftOut.length > 0) c.res.headers.set(LEFT_OUT_HEADER, request.leftOut.join());
   });
+  const { maxConnections: _, ...limits } = host.backend.limits;
   const backend = createBackend({
-    ...host.backend.limits,
+    ...limits,
     hub,
     access: host.access,
     onRejected: (_binding, rejection) => host.logger.debug({ rejection }, 'a request was rejected'),
