@@ -71,6 +71,18 @@ it.each<[string, Call, object]>([
   expect(page.feed.closedWith).toBe(1000);
 });
 
+it('a subscription that is backing off reconnects once an answer has gone through', async () => {
+  const page = await start();
+  page.client.subscribe();
+  const cut = page.socket();
+  cut.end();
+  await tick();
+  expect(page.socket()).toBe(cut);
+  page.accept();
+  expect(await page.outcome()).toBe('accepted');
+  expect(page.socket()).not.toBe(cut);
+});
+
 it("another source can't accept or end a request", async () => {
   const page = await start();
   const source = 'aep://other/agent/other';
