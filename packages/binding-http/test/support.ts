@@ -60,13 +60,14 @@ export async function endpoint(options: EndpointOptions = {}): Promise<Endpoint>
   const rejections: RejectedRequest[] = [];
   const access = new Access({ host: '127.0.0.1', ...options.access });
   const app = new Hono();
+  const { endpoints, ...backendOptions } = options.binding ?? {};
   const backend = createBackend({
     hub,
     access,
     onRejected: (_binding, rejection) => rejections.push(rejection),
-    ...options.binding,
+    ...backendOptions,
   });
-  app.route(options.prefix ?? '/', httpBinding(backend, options.binding));
+  app.route(options.prefix ?? '/', httpBinding(backend, { endpoints }));
   const server = serve({
     fetch: app.fetch,
     port: 0,

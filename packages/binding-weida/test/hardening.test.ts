@@ -2,6 +2,7 @@
 import { Access } from '@aepkit/access';
 import { type BackendOptions, createBackend, createHub } from '@aepkit/hub';
 import { buildSession, buildWire } from '@aepkit/testkit';
+import { defined } from '@aepkit/utils';
 import { connect, type Payload, serve } from '@aepkit/weida';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 
@@ -17,7 +18,8 @@ async function start({ maxConnections = 100, ...options }: Options = {}, idleTim
   const hub = createHub({ maxQueuedBytes: 200_000, maxConnections });
   const server = await serve(address, { idleTimeoutMs, shutdownTimeoutMs: 1 });
   const access = new Access({ host: '127.0.0.1' });
-  weidaBinding(server, createBackend({ hub, access, ...options }), options);
+  const { pingIntervalMs, ...limits } = options;
+  weidaBinding(server, createBackend({ hub, access, ...limits }), defined({ pingIntervalMs }));
   const peer = connect(address, { shutdownTimeoutMs: 1 });
   onTestFinished(async () => {
     await peer.close();

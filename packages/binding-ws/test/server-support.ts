@@ -4,6 +4,7 @@ import type { AddressInfo } from 'node:net';
 
 import { Access, type AccessOptions, type Principal, type Scope } from '@aepkit/access';
 import type { Backend, DeliveryBatch, Peer } from '@aepkit/binding';
+import { toLimits } from '@aepkit/binding/internal';
 import type { WireEvent } from '@aepkit/envelope';
 import {
   type BackendOptions,
@@ -16,6 +17,7 @@ import {
 import { ReplayBuffer, type ReplayBufferOptions } from '@aepkit/replay-buffer';
 import { type RawClient, rawClient, tick, upgradeRequest } from '@aepkit/testkit';
 import { type FakeClock, fakeClock } from '@aepkit/testkit/fake-clock';
+import { defined } from '@aepkit/utils';
 import { type ClientOptions, WebSocket } from 'ws';
 
 import { resolveBindingOptions, type ResolvedBindingOptions } from '../src/binding-options.js';
@@ -194,7 +196,7 @@ export async function machine(options: MachineOptions = {}): Promise<Machine> {
   const calls = { opened: 0, closed: 0 };
   const access = new Access({ host: '127.0.0.1' });
   access.authenticate = () => options.principal ?? principal();
-  const backend = createBackend({ hub, access, ...options.binding });
+  const backend = createBackend({ hub, access, ...backendOptions(options.binding) });
   const caller = await backend.admit({ header: () => undefined, encrypted: false });
   let peer: Peer | undefined;
   const connection = new ServerConnection({
@@ -298,7 +300,7 @@ const open = new Set<() => Promise<void>>();
 export async function endpoint(options: EndpointOptions = {}): Promise<Endpoint> {
   const hub = newHub({ hubOptions: { ...options.hub }, buffer: { ...options.buffer } });
   const access = new Access({ host: '127.0.0.1', ...options.access });
-  const backend = createBackend({ hub, access, ...options.ws });
+  const backend = createBackend({ hub, access, ...backendOptions(options.ws) });
   const binding = new WebSocketBinding(backend, withLimits(backend, options.ws));
   const server = createServer().listen(0, '127.0.0.1');
   await once(server, 'listening');
@@ -406,4 +408,9 @@ function listen(ws: WebSocket): Client {
         look();
       }),
   };
+}
+
+function backendOptions(options: TestOptions = {}) {
+  const { hub, access, onRejected } = options;
+  return { ...toLimits(options), ...defined({ hub, access, onRejected }) };
 }

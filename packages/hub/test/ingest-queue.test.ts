@@ -1,6 +1,7 @@
 import { buildSession, tick } from '@aepkit/testkit';
 import { describe, expect, it } from 'vitest';
 
+import { toBatch } from '../src/check-batch.js';
 import { type Hub, HubError, type Ingress } from '../src/index.js';
 import { IngestQueue } from '../src/ingest-queue.js';
 
@@ -18,7 +19,8 @@ function queueTo(
   const from: Ingress[] = [];
   const stop = new AbortController();
   const messages: unknown[] = [];
-  const ingest: Hub['ingest'] = (events, ingress) => {
+  const ingest: Hub['ingest'] = (input, ingress) => {
+    const events = toBatch(input);
     const failure =
       failures.shift() ??
       events.map(({ event }) => refuse?.(event.id)).find((each) => each !== undefined);

@@ -194,7 +194,7 @@ describe.each(Object.entries(transports))('the %s transport', (_, create) => {
   it("isn't slowed down by the check, and neither is the server", async () => {
     await throughServer(async (url, aep) => {
       const emitter = createEmitter({ ...OPTIONS, transport: await create(url, aep) });
-      const { id } = (await emitter.session()).emit('x.shop.login.tried', EMISSION);
+      const id = (await emitter.session()).emit('x.shop.login.tried', EMISSION);
       using stringify = vi.spyOn(JSON, 'stringify');
       await emitter.close();
       expect(stringify).not.toHaveBeenCalledWith(expect.objectContaining({ id }));
