@@ -79,7 +79,7 @@ async function silence(log, proxy) {
 }
 
 async function measure({ url, password }) {
-  const open = (options) => openPostgresLog({ url, password, sessions: SESSIONS, ...options });
+  const open = (options) => openPostgresLog({ url, password, ...options });
   const log = await open();
   for (let first = 0; first < SESSIONS; first += 200) {
     const names = Array.from({ length: 200 }, (_, index) => `short-${first + index}`);
