@@ -37,7 +37,9 @@ it('no link is broken', () => {
 
 it('the references are generated from the TSDoc, the routes and the help', () => {
   expect(read('api/functions/envelope.parseEvent.html')).toContain('tsd-comment');
-  expect(read('api/classes/*ReplayBuffer.html')).toMatch(/href="[^"]*envelope\.WireEvent\.html"/);
+  expect(read('api/classes/*ReplayBuffer.html')).toMatch(
+    /href="[^"]*envelope\.PositionInput\.html"/,
+  );
   expect(read('reference/openapi.md')).toContain('### GET /api/sessions\n');
   expect(read('reference/commands.md')).toMatch(/#### aep history import\n[^#]*--from/);
 });
