@@ -1,3 +1,4 @@
+import { skipUnless } from '@aepkit/testkit/system';
 import { beforeEach, describe, expect, it, vi } from 'vitest';
 
 import { WeidaError } from '../src/index.js';
@@ -95,7 +96,8 @@ it('a list of topics may not contain undefined', async () => {
   expect(() => peer.subscribe('/p', [undefined as never])).toThrow(WeidaError);
 });
 
-it.runIf(TRANSPORTS.includes('quic'))('a clients function that throws is a warning', async () => {
+it('a clients function that throws is a warning', async () => {
+  skipUnless(TRANSPORTS.includes('quic'), 'needs npm run build:quic');
   const { peer } = await pair('quic', { ...UNHANDLED, clients: () => fail() });
   expect(await codeOf(peer.request('/echo'))).toBe('untrusted');
   expectWarnings('clients failed: no database');
