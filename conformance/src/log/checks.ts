@@ -8,6 +8,8 @@ import { type LogCheck, type LogTrial, sendAs } from './trial.js';
 
 const ALL = { type: 'all' } as const;
 const SESSION_TAKEN = { code: 'session-taken' };
+/** How far the store's clock may be behind ours. */
+const CLOCK_TOLERANCE_MS = 5000;
 
 const seqs = (events: readonly WireEvent[]) => events.map(({ event }) => event.seq);
 const committedSeqs = (batches: readonly CommittedBatch[]) =>
@@ -141,6 +143,18 @@ export const CHECKS: readonly LogCheck[] = [
       ]) {
         deepStrictEqual(await log.resolveCursor(forged), undefined, `it accepted ${forged}`);
       }
+    },
+  },
+  {
+    name: 'find-offset',
+    rule: 'Starting at a time skips nothing that has arrived since',
+    async run(log, trial) {
+      const time = Date.now() - CLOCK_TOLERANCE_MS;
+      await log.append(trial.events(0));
+      await log.append(trial.events(1));
+      const offset = (await log.findOffset?.(time)) ?? 0;
+      const from = { type: 'offset', offset, skipEvicted: true } as const;
+      deepStrictEqual(seqs(await trial.replay(log, from)), [0, 1]);
     },
   },
   {

@@ -127,6 +127,7 @@ it.each<[string, (log: EventLog) => Partial<EventLog>]>([
   ['command-ids', () => ({ findOriginal: async () => undefined })],
   ['cursor', (log) => ({ resolveCursor: async () => ({ offset: log.offset(), hasGap: false }) })],
   ['forged-cursor', () => ({ resolveCursor: async () => ({ offset: 0, hasGap: true }) })],
+  ['find-offset', (log) => ({ findOffset: async () => log.offset() - 1 })],
   ['missed', () => ({ missed: async () => undefined })],
   [
     'many-sessions',

@@ -15,3 +15,14 @@ const CURSOR_SYNTAX = /^[\w.:-]{0,200}(?:~\d{1,15})?$/;
 export function isCursor(value: unknown): value is string {
   return typeof value === 'string' && CURSOR_SYNTAX.test(value);
 }
+
+/** Returns the cursor that starts at a time, given in Unix milliseconds. */
+export function timeCursor(time: number): string {
+  return `since:${Math.max(0, Math.floor(time))}`;
+}
+
+/** Returns the time of a {@link timeCursor}, or undefined for any other cursor. */
+export function parseTimeCursor(cursor: string): number | undefined {
+  const digits = /^since:(\d{1,15})$/.exec(cursor)?.[1];
+  return digits === undefined ? undefined : Number(digits);
+}

@@ -8,7 +8,7 @@ export {
 } from './arguments.js';
 export { assertAccepted, callbackFailure, reportFailure } from './callback-errors.js';
 export { toStreamRequest } from './client-input.js';
-export { CURSOR, isCursor, REDELIVERIES } from './cursor.js';
+export { CURSOR, isCursor, parseTimeCursor, REDELIVERIES, timeCursor } from './cursor.js';
 export { OWNER } from './fair-budget.js';
 export { DEFAULT_ACK_WINDOW_MS, MEMORY_LOG, parseAccepts, parseAckWindow } from './hello.js';
 export { MAX_POSITIONS, parseCapture, parseFrom } from './interest.js';

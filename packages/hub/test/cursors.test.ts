@@ -51,6 +51,7 @@ it.each<[string, (hub: Hub, cursor: string) => Promise<string>]>([
   ['is malformed', async () => 'a\nb'],
   ['is from a durable log', async () => '0a1b2c3d:0'],
   ['has a malformed checkpoint', async (_, cursor) => `${cursor}~x`],
+  ['has a malformed time', async () => 'since:-1'],
   ['lies ahead', async (_, cursor) => `${cursor}9`],
 ])('a cursor that %s is refused, and from applies', async (_, spoil) => {
   const hub = createHub({ events: memoryLog(new ReplayBuffer({ maxSessions: 1 })) });
@@ -400,4 +401,26 @@ it("a cursor isn't reused once its offset stands for other Events, as after a fa
   expect(await takeCursor(hub)).toBe('before:0');
   tag = 'after';
   expect(await takeCursor(hub)).toBe('after:0');
+});
+
+it.each([
+  ['where the log says', { findOffset: async (time: number) => time - 1000 }, 'cd'],
+  ['with what is left if that place is gone', { findOffset: async () => 0 }, 'bcd'],
+  ["with everything if the log can't tell", {}, 'bcd'],
+])('a time cursor starts %s, and reports no earlier gap', async (_, members, expected) => {
+  const log = memoryLog(new ReplayBuffer({ maxSessions: 3 }));
+  const hub = createHub({ events: { ...log, ...members } });
+  for (const session of 'abcd') await emit(hub, session);
+  await log.missed();
+  const { sessions, cursors } = await subscribe(hub, { from: 'all', cursor: 'since:1002' });
+  expect(sessions().join('')).toBe(expected);
+  expect(withoutCheckpoints(cursors)).toEqual(['since:1002', await takeCursor(hub)]);
+  // The first checkpoint precedes the first Event.
+  expect((await subscribe(hub, { cursor: cursors[1]! })).sessions().join('')).toBe(expected);
+});
+
+it('a time cursor replays nothing where replaying everything is turned off', async () => {
+  const hub = createHub({ replayAll: false });
+  await emit(hub, 'stored');
+  expect((await subscribe(hub, { cursor: 'since:0' })).sessions()).toEqual([]);
 });

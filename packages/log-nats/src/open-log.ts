@@ -124,6 +124,7 @@ function createLog(reader: Reader, state: State, settings: Settings): NatsLog {
     offset: () => reader.view.seq * SLOTS,
     cursor: () => reader.cursor(),
     resolveCursor: (cursor) => reader.resolveCursor(cursor),
+    findOffset: (time) => reader.findOffset(time),
     append: (events, sender) => writer.append(events, sender),
     missed: (earliest) => writer.missed(earliest),
     findLoss: (offset) => Promise.resolve(reader.view.losses.find(offset)),

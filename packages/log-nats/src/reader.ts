@@ -1,5 +1,5 @@
 // Keeps a view in step with the stream, and starts over if the stream has lost what it had read.
-import type { ResolvedCursor } from '@aepkit/hub';
+import type { LogOffset, ResolvedCursor } from '@aepkit/hub';
 import { findLast, splitCursor } from '@aepkit/hub/internal';
 import { coalesced, delay, systemTimers, Wakeup, within } from '@aepkit/utils';
 
@@ -75,6 +75,14 @@ export class Reader {
       ((await this.stream.getTime(each)) ?? 0) <= timeOfTag(tag);
     const last = await findLast(this.stream.first - 1, Math.min(seq - 1, this.view.seq), isShared);
     return { offset: last * SLOTS, hasGap: true };
+  }
+
+  async findOffset(time: number): Promise<LogOffset> {
+    const { first, last } = await this.stream.bounds();
+    // A missing message says nothing about those before it, so they can't be skipped.
+    const isEarlier = async (seq: number): Promise<boolean> =>
+      ((await this.stream.getTime(seq)) ?? Infinity) < time;
+    return (await findLast(first - 1, last, isEarlier)) * SLOTS;
   }
 
   /** Whether a cursor is of this stream, and hasn't been undone. */

@@ -20,6 +20,9 @@ export interface PositionStore {
   /**
    * Returns the last saved cursor. With this and `saveCursor`, a restart receives exactly what it
    * missed, including new sessions. A cursor is only valid for the filter that it came with.
+   *
+   * If none is saved yet, `since:UNIX_MILLISECONDS` lets `from: 'all'` skip what arrived before
+   * that time. Earlier Events may still come (spec/aepkit-cursor.md §5).
    */
   loadCursor?(): Promise<string | undefined> | string | undefined;
   /** Called with an opaque string as Events are processed, but never during `save`. */

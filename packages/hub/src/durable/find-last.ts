@@ -1,7 +1,7 @@
 /**
  * Returns the highest whole number in `(after, upTo]` that passes a test, or `after` if none does.
  * It's a binary search, so the numbers that pass must come first. A log uses it to find where its
- * history parted from that of a cursor.
+ * history parted from that of a cursor, and where it was at a given time.
  */
 export async function findLast(
   after: number,
