@@ -1,6 +1,7 @@
 // How `aep tail` reads a collector: over SSE, weida or the subscription model.
+import { timeCursor } from '@aepkit/binding/internal';
 import { connect } from '@aepkit/client/http';
-import type { ResumeItem } from '@aepkit/client/resume';
+import type { PositionStore, ResumeItem } from '@aepkit/client/resume';
 import type { Capture } from '@aepkit/envelope';
 import type { DeliveryMode } from '@aepkit/subscription-model';
 import { defined, formatCount } from '@aepkit/utils';
@@ -11,11 +12,16 @@ import { createMatcher } from './log-input.js';
 import { openCursorStore, openSessionStore, type PositionFile } from './position-file.js';
 import { connectWeida, isWeida } from './weida-endpoint.js';
 
+/** How far a sender's clock may be ahead of the store's before `--since` misses its Events. */
+const MAX_CLOCK_SKEW_MS = 300_000;
+
 export interface TailRequest {
   /** JSON text of an attr-match filter. */
   readonly filter: string | undefined;
   readonly capture?: Capture;
   readonly live?: true;
+  /** In Unix milliseconds. Earlier Events may still be yielded. */
+  readonly since?: number;
   readonly follow: boolean;
   /** If set, uses the subscription model with this delivery mode. */
   readonly delivery?: DeliveryMode;
@@ -36,11 +42,19 @@ export async function* subscribe(
     return;
   }
   const { url, token } = endpoint;
-  const positions = positionFile && (await openSessionStore(positionFile));
+  const positions =
+    request.since === undefined
+      ? positionFile && (await openSessionStore(positionFile))
+      : startAt(request.since);
   const from = live === true ? undefined : 'all';
   const client = isWeida(url) ? await connectWeida(url, key) : connect(url, { token });
   const options = defined({ filter, capture, positions, from } as const);
   yield* client.subscribe({ ...options, live: follow, signal }).items();
+}
+
+function startAt(since: number): PositionStore {
+  const cursor = timeCursor(since - MAX_CLOCK_SKEW_MS);
+  return { load: () => [], save: () => undefined, loadCursor: () => cursor };
 }
 
 /** Filters locally, because the subscription model can't match attributes such as `severity`. */
