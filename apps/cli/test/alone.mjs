@@ -51,13 +51,13 @@ export async function run() {
     if (url !== undefined) break;
   }
   collector.stderr.resume();
-  const env = { AEP_URL: url, AEP_STATE: './state' };
+  const env = { AEP_URL: url };
   const emit = await aep(
     ['emit', '--type', 'progress.status', '--session', 's1', '--data', '{"phase":"build"}'],
     env,
   );
   const sessions = await aep(['sessions', '--limit', '5', '--json'], env);
-  const tail = await aep(['tail', '--json', '--no-follow', '--no-resume'], env);
+  const tail = await aep(['tail', '--json', '--no-follow'], env);
   const types = tail.out
     .trim()
     .split('\n')

@@ -58,7 +58,7 @@ describe('a person with an agent', () => {
       ]);
       expect((await aep.run(tail, { env: at() })).stdout).toBe('');
 
-      const all = await aep.run(['tail', '--no-resume', '--no-follow', '--json'], { env: at() });
+      const all = await aep.run(['tail', '--no-follow', '--json'], { env: at() });
       expect(parsed(all.stdout)).toHaveLength(14);
       const valid = await aep.call(['validate', '-'], { input: all.stdout });
       expect([valid.code, valid.stdout, valid.stderr]).toEqual([
@@ -118,7 +118,7 @@ describe('tail', async () => {
         .map(({ json }) => json)
         .join('\n'),
     });
-    const tail = aep.start(['tail', '--json', '--no-resume', '--url', collector.url]);
+    const tail = aep.start(['tail', '--json', '--url', collector.url]);
     await tail.output(/\n/);
     tail.child.stdout?.destroy();
     const { code, stderr } = await tail.exit;

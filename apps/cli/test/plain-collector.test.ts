@@ -41,7 +41,7 @@ describe('aep collector', () => {
 
   it('is found by the protocol commands', async () => {
     await aep.call(['emit', '--type', 'progress.status', '--session', 'hello']);
-    const { stdout } = await aep.call(['tail', '--from-start', '--no-follow', '--no-resume']);
+    const { stdout } = await aep.call(['tail', '--no-follow']);
     expect(stdout).toContain('hello progress.status');
 
     const checked = await aep.call(['conformance', '--only', 'discovery', '--json']);

@@ -35,7 +35,7 @@ export function settingsFile({ platform, env, home }: UserEnvironment = userEnvi
 }
 
 /**
- * Returns the folder for state between runs, such as resume positions. `AEP_STATE` overrides it
+ * Returns the folder for state between runs, such as backups of settings. `AEP_STATE` overrides it
  * unless it's empty.
  */
 export function stateFolder(

@@ -183,7 +183,7 @@ test('a collector takes Events from its owner, and streams them back', async (t)
     .map((seq) => `${JSON.stringify({ ...base, time, id: `e${seq}`, session: 's1', seq })}\n`)
     .join('');
   aep(['emit', '-', '--url', address], lines);
-  assert.equal(aep(['tail', '--url', address, '--no-resume', '--no-follow', '--json']), lines);
+  assert.equal(aep(['tail', '--url', address, '--no-follow', '--json']), lines);
 });
 
 test('a client refuses a pipe that has another owner [W-023]', async (t) => {

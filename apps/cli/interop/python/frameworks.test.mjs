@@ -27,7 +27,7 @@ const linesFor = (title) => fromDocs(new RegExp(`^# ${title}(:.*)?\n(\\w.*\n)+`,
 
 async function readEvents(session, ...types) {
   const filter = ['--session', session, ...types.flatMap((type) => ['--type', type])];
-  const { stdout } = await aep.call(['tail', '--json', '--from-start', '--no-follow', ...filter]);
+  const { stdout } = await aep.call(['tail', '--json', '--no-follow', ...filter]);
   return (stdout.match(/.+/g) ?? []).map((line) => JSON.parse(line));
 }
 

@@ -42,7 +42,7 @@ describe.each([
   it("the guide's example reports a valid turn", async () => {
     expect(await runExample(TOKEN)).toBe('');
     const aep = aepIn(homedir());
-    const tail = ['tail', '--json', '--from-start', '--no-follow', '--agent', 'night-shift'];
+    const tail = ['tail', '--json', '--no-follow', '--agent', 'night-shift'];
     const { stdout } = await aep.call(tail, { env: { AEP_URL: url, AEP_TOKEN: TOKEN } });
     expect(stdout).toMatch(/Check the backups.*\n.*The backups are fine/);
     expect(await aep.call(['validate', '-'], { input: stdout })).toMatchObject({ code: 0 });

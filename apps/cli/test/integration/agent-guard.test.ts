@@ -98,7 +98,7 @@ it("an agent's relay doesn't read the user's collector with their key", async ()
     const relay = aep.start(['relay', ...flags], env);
     try {
       const [url] = await relay.output(/(?<=relay ready at )http:\/\/[\d.:]+/);
-      const filter = ['--session', 'private', '--count', '1', '--no-resume', '--json'];
+      const filter = ['--session', 'private', '--count', '1', '--json'];
       return (await aep.call(['tail', url, ...filter])).stdout;
     } finally {
       await relay.stop();
@@ -195,7 +195,7 @@ it('an agent may name the local collector, but not one that it has made up', asy
 it("an agent can't add a prompt to a session with aep hook", async () => {
   const input = JSON.stringify({ session_id: 'victim', hook_event_name: 'UserPromptSubmit' });
   const env = { AEP_HOOK_TIMEOUT_MS: '60000' };
-  const read = async () => (await run('tail --no-follow --no-resume --json')).stdout;
+  const read = async () => (await run('tail --no-follow --json')).stdout;
 
   const forged = await aep.run(['hook', 'claude-code'], { input, env: { ...env, ...AGENT } });
   expect(forged.stderr).toContain('run-by-agent');

@@ -32,8 +32,7 @@ it('a new collector passes for a person and an agent, and can be cleaned up', SL
 
     const person = await check(aep, url);
     expect(person.findings).toEqual(['warn anonymous', 'skip exhaustion']);
-    const readHistory = async () =>
-      (await aep.run(['tail', '--from-start', '--no-follow', '--no-resume', '--json'])).stdout;
+    const readHistory = async () => (await aep.run(['tail', '--no-follow', '--json'])).stdout;
     expect(await readHistory()).toContain('"conformance-');
     const [, command = ''] = /To remove them, run: aep (.+)/.exec(person.stderr) ?? [];
     expect(await aep.run([...command.split(' '), '--yes'])).toMatchObject({ code: 0 });

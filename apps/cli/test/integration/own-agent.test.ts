@@ -160,7 +160,7 @@ async function askFromPython() {
   const env = cleanEnv(ownHome.path, { AEP_URL: url, AEP_TOKEN: token.stdout.trim() });
   const program = launch(PYTHON, { args: ['-c', askingPython], env });
   const first = async (type: string) =>
-    (await aep.run(['tail', '--json', '--from-start', '--count', '1', '--type', type])).stdout;
+    (await aep.run(['tail', '--json', '--count', '1', '--type', type])).stdout;
   const { id, session = '' } = parseEvent(await first('attention.requested')).event;
   return { aep, ownCollector, program, first, id, session };
 }

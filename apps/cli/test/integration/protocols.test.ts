@@ -38,7 +38,9 @@ describe('one history with several ways in and out', async () => {
   it('one Event goes in by JSONL, and comes out unchanged by SSE, WebSocket, weida and the subscription model', async () => {
     expect(await aep.call(['emit', '-'], { input: `${line}\n` })).toMatchObject({ code: 0 });
 
-    const ways = [[], ['--url', socket], ['--delivery', 'replayable']];
+    const byWeida = ['--url', socket, '--state', home.file('positions')];
+    const byModel = ['--state', home.file('cursor'), '--delivery'];
+    const ways = [[], byWeida, [...byModel, 'replayable']];
     expect(await Promise.all(ways.map((flags) => tail(...flags)))).toEqual(
       ways.map(() => `${line}\n`),
     );
@@ -54,10 +56,7 @@ describe('one history with several ways in and out', async () => {
     const next = buildWire().json;
     const sent = await aep.call(['emit', '-', '--url', socket], { input: `${next}\n` });
     expect(sent).toMatchObject({ code: 0, stderr: expect.stringContaining('1 accepted') });
-    const resumed = [
-      ['--url', socket],
-      ['--delivery', 'at_least_once'],
-    ];
+    const resumed = [byWeida, [...byModel, 'at_least_once']];
     expect(await Promise.all(resumed.map((flags) => tail(...flags)))).toEqual(
       resumed.map(() => `${next}\n`),
     );
@@ -70,8 +69,9 @@ describe('one history with several ways in and out', async () => {
   ])('by %s, tail --count continues after the last Event that it showed', async (name, flags) => {
     const lines = buildSession(3, { session: name }).map(({ json }) => `${json}\n`);
     await aep.call(['emit', '-'], { input: lines.join('') });
+    const next = ['--session', name, '--count', '1', '--state', home.file(`${name}.json`)];
     for (const expected of lines) {
-      const result = await aep.run(['tail', '--json', '--session', name, '--count', '1', ...flags]);
+      const result = await aep.run(['tail', '--json', ...next, ...flags]);
       expect(result).toMatchObject({ code: 0, stdout: expected });
     }
   });

@@ -28,7 +28,7 @@ describe('aep relay', () => {
         /^relay ready at (http:\/\/127\.0\.0\.1:\d+), reading from http:\S+, http:\S+$/m,
       );
       await relay.output(/"msg":"reading from upstream"[^]*"msg":"reading from upstream"/);
-      const tail = aep.start(['tail', '--json', '--no-resume', '--count', '2', '--url', url]);
+      const tail = aep.start(['tail', '--json', '--count', '2', '--url', url]);
       for (const [session, each] of Object.entries({ s1: one, s2: two })) {
         expect(
           (
@@ -85,7 +85,7 @@ describe('aep relay', () => {
       ]);
       const [, url = ''] = await relay.output(/^relay ready at (http:\/\/127\.0\.0\.1:\d+)/m);
       await relay.output(/"msg":"reading from upstream"/);
-      const tail = aep.start(['tail', '--json', '--no-resume', '--count', '2', '--url', url]);
+      const tail = aep.start(['tail', '--json', '--count', '2', '--url', url]);
       await send('one', first.url);
       await first.process.stop();
       const second = await startCollector(aep, ['--port', first.port]);

@@ -82,7 +82,8 @@ describe('standard output on a full disk', () => {
     await aep.call(['emit', '-', '--url', url], {
       input: events.map(({ json }) => `${json}\n`).join(''),
     });
-    for (const verb of [['tail', '--no-follow'], ['sessions']]) {
+    const tail = ['tail', '--no-follow', '--state', home.file('state')];
+    for (const verb of [tail, ['sessions']]) {
       const script = `exec "$0" "$@" > ${FULL}`;
       const args = ['-c', script, process.execPath, bin, ...verb, '--url', url];
       const { code, stderr } = await launch('/bin/sh', { args, env: cleanEnv(home.path) }).exit;
@@ -91,9 +92,7 @@ describe('standard output on a full disk', () => {
         expect.stringMatching(/^aep: cannot write to standard output: .*ENOSPC/m),
       ]);
     }
-    expect(
-      lines((await aep.call(['tail', '--no-follow', '--json', '--url', url])).stdout),
-    ).toHaveLength(20);
+    expect(lines((await aep.call([...tail, '--json', '--url', url])).stdout)).toHaveLength(20);
     await collector.stop();
   });
 });

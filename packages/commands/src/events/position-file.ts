@@ -1,32 +1,19 @@
-import { createHash } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
-import { dirname, join } from 'node:path';
+import { dirname } from 'node:path';
 
 import type { PositionStore, SavedPosition } from '@aepkit/client/http';
-import { stateFolder } from '@aepkit/config/internal/folders';
 import type { CursorStore } from '@aepkit/subscription-model/client';
 import { errorMessage, ignoreErrors, isNonEmptyString, isObject, own } from '@aepkit/utils';
 import { makeFolder, replaceFile, resolveLinks } from '@aepkit/utils/files';
 
 import { CliError, EXIT, UsageError } from '../command.js';
-import type { Context } from '../context.js';
 import { isLogPositions, type LogPositionStore } from '../logs/index.js';
 
 /** The file where `aep tail` saves its progress. */
 export interface PositionFile {
   readonly path: string;
-  /** Whether to resume from the file, rather than only write to it. */
+  /** Whether an earlier run has written the file. */
   readonly isResumed: boolean;
-}
-
-/** Each combination of source and filter gets its own file. */
-export function defaultPositionFile(
-  { user }: Context,
-  source: string,
-  filter: string | undefined,
-): string {
-  const hash = createHash('sha256').update(JSON.stringify([source, filter ?? null]));
-  return join(stateFolder(user), `tail-${hash.digest('hex').slice(0, 16)}.json`);
 }
 
 /** Stores per-session positions when tailing a collector. */
@@ -106,7 +93,7 @@ async function writePositions(path: string, content: object): Promise<void> {
     await replaceFile(file, JSON.stringify({ version: 1, ...content }));
   } catch (error) {
     throw new CliError(
-      `cannot write the positions to ${path}: ${errorMessage(error)}. Use --state or --no-resume`,
+      `cannot write the positions to ${path}: ${errorMessage(error)}. Pass another file to --state`,
       EXIT.failure,
       { cause: error },
     );

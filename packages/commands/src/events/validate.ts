@@ -20,7 +20,7 @@ export function validateCommand(context: Context) {
       positive,
     )
     .option('--json', 'Print each problem as a JSON object')
-    .addHelpText('after', '\nExample: aep tail --json --no-follow --no-resume | aep validate -');
+    .addHelpText('after', '\nExample: aep tail --json --no-follow | aep validate -');
   command.action((file, flags) => validate(context, file, flags));
   return command;
 }

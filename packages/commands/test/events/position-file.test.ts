@@ -4,13 +4,7 @@ import { tempDir } from '@aepkit/testkit';
 import { needs } from '@aepkit/testkit/system';
 import { expect, it } from 'vitest';
 
-import { Context } from '../../src/context.js';
-import {
-  createLogStore,
-  defaultPositionFile,
-  openSessionStore,
-} from '../../src/events/position-file.js';
-import { createTestHost } from '../../src/testing.js';
+import { createLogStore, openSessionStore } from '../../src/events/position-file.js';
 
 const position = { source: 'aep://h/agent/a/session/s', session: 's', epoch: 0, seq: 3 };
 
@@ -65,15 +59,4 @@ it('a position file that cannot be written is an error, and leaves no draft', as
     ).rejects.toMatchObject({ exitCode: 1 });
   }
   expect(await readdir(dir.path)).toEqual(['p']);
-});
-
-it('each collector and each filter has its own position file', () => {
-  const context = new Context(createTestHost());
-  const names = ['http://a/', 'http://b/'].flatMap((url) =>
-    [undefined, '{}', '{"type":"run.*"}'].map((filter) =>
-      defaultPositionFile(context, url, filter),
-    ),
-  );
-  expect(new Set(names).size).toBe(6);
-  expect(names[0]).toMatch(/aepkit.tail-[0-9a-f]{16}\.json$/);
 });

@@ -1,4 +1,11 @@
-import { appendFileSync, mkdirSync, renameSync, truncateSync, writeFileSync } from 'node:fs';
+import {
+  appendFileSync,
+  mkdirSync,
+  renameSync,
+  rmSync,
+  truncateSync,
+  writeFileSync,
+} from 'node:fs';
 
 import type { WireEvent } from '@aepkit/envelope';
 import { buildSession, tempDir } from '@aepkit/testkit';
@@ -53,7 +60,8 @@ describe('aep tail FILE', () => {
       expect.stringContaining('continuing after the last run'),
     ]);
     expect((await aep.run([...command, '--no-follow'])).stdout).toBe('');
-    const counted = await aep.run([...command, '--from-start', '--count', '1']);
+    rmSync(home.file('state'));
+    const counted = await aep.run([...command, '--count', '1']);
     expect(ids(counted.stdout)).toEqual(idsOf(events.slice(8, 9)));
     // The position was stored after the only Event that it showed.
     expect(ids((await aep.run([...command, '--no-follow'])).stdout)).toEqual(
@@ -179,7 +187,11 @@ describe('aep tail FILE', () => {
     const aep = aepIn(home.path);
     for (const args of [
       ['tail', 'x', '--url', 'http://127.0.0.1:9'],
-      ['tail', 'x', '--live', '--from-start'],
+      ['tail', 'x', '--live', '--lines', '1'],
+      ['tail', 'x', '--state', home.file('state'), '--live'],
+      ['tail', 'x', '--state', home.file('state'), '--lines', '1'],
+      ['tail', '-', '--state', home.file('state')],
+      ['tail', 'x', '--state', ''],
       ['tail', '-n', '3', '--url', 'http://127.0.0.1:9'],
       ['tail', home.file('none'), '--no-follow'],
       ['tail', home.file('none'), '--filter', '{"seq":1}'],

@@ -1,4 +1,4 @@
-import { writeFileSync } from 'node:fs';
+import { readdirSync, writeFileSync } from 'node:fs';
 
 import { buildSession, buildWire, type TempDir, tempDir } from '@aepkit/testkit';
 import { lines, silentServer } from '@aepkit/testkit/commands';
@@ -11,13 +11,13 @@ describe('tail --no-follow without Events to show', () => {
   async function told(home: TempDir, args: readonly string[], terminal = true): Promise<string> {
     return (await aepIn(home.path).run(['tail', '--no-follow', ...args], { terminal })).stderr;
   }
-  const NO_MATCH = ['--no-resume', '--session', 'nosuch'];
+  const NO_MATCH = ['--session', 'nosuch'];
 
   it('tail --no-follow says that an endpoint has no Events to show, but only in a terminal', async () => {
     await using home = await tempDir();
     await using endpoint = await startEndpoint();
     const { url } = endpoint;
-    expect(await told(home, [url, '--no-resume'])).toBe('there are no Events\n');
+    expect(await told(home, [url])).toBe('there are no Events\n');
     expect(await told(home, [url, ...NO_MATCH])).toBe('no Event matches\n');
     expect(await told(home, [url, ...NO_MATCH], false)).toBe('');
     await aepIn(home.path).run([
@@ -29,8 +29,9 @@ describe('tail --no-follow without Events to show', () => {
       '--session',
       's',
     ]);
-    expect(await told(home, [url])).toBe('');
-    expect(await told(home, [url])).toMatch(/^continuing after .*\nno new Events\n$/);
+    const withState = [url, '--state', home.file('state')];
+    expect(await told(home, withState)).toBe('');
+    expect(await told(home, withState)).toMatch(/^continuing after .*\nno new Events\n$/);
   });
 
   it('tail --no-follow says that a log has no Events to show', async () => {
@@ -63,21 +64,13 @@ describe('tail', async () => {
       env: { AEP_URL: endpoint.url },
       input: events.map(({ json }) => json).join('\n'),
     });
-    const shown = await aep.run(['tail', '--count', '2', '--no-resume', '--url', endpoint.url]);
+    const shown = await aep.run(['tail', '--count', '2', '--url', endpoint.url]);
     expect(shown.code).toBe(0);
     expect(lines(shown.stdout)).toHaveLength(2);
     expect(shown.stdout).toContain('\\x1b]52;c;aGk=\\x07\\x0dfake');
 
     expect(shown.stdout).not.toMatch(/[\u001b\u0007\r\u202e]/);
-    const raw = await aep.run([
-      'tail',
-      '--json',
-      '--count',
-      '2',
-      '--no-resume',
-      '--url',
-      endpoint.url,
-    ]);
+    const raw = await aep.run(['tail', '--json', '--count', '2', '--url', endpoint.url]);
     expect(lines(raw.stdout)).toEqual(events.slice(0, 2).map(({ json }) => json));
   });
 
@@ -141,13 +134,11 @@ describe.each(['an endpoint', 'a log'])('tail --since and --until, on %s', async
     expect(await ids('--since 2020-01-03 --count 1')).toEqual(['e3']);
   });
 
-  if (kind === 'an endpoint') {
-    it('tail neither uses nor moves the saved position for a period', async () => {
-      expect(await ids('--count 2')).toEqual(['e1', 'e2']);
-      expect(await ids('--until 1h')).toEqual(['e1', 'e2', 'e3', 'e4']);
-      expect(await ids('--no-follow')).toEqual(['e3', 'e4']);
-    });
-  }
+  it('tail gives the same answer twice, and saves nothing', async () => {
+    expect(await ids('--count 2')).toEqual(['e1', 'e2']);
+    expect(await ids('--count 2')).toEqual(['e1', 'e2']);
+    expect(readdirSync(home.path)).toEqual(['s.jsonl']);
+  });
 
   it.each([
     '--since today --until yesterday',

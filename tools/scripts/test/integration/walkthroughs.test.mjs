@@ -11,8 +11,8 @@ const ROOT = join(import.meta.dirname, '../../../..');
 const PORT = /(?<=--port |PORT=|serve weida:\/\/127\.0\.0\.1:)\d+/;
 const SYSTEM_PATH = `${dirname(process.execPath)}:/usr/bin:/bin`;
 const READERS = [
-  ['a person', []],
-  ['an agent', ['CODEX_THREAD_ID=t']],
+  ['a person', [], () => true],
+  ['an agent', ['CODEX_THREAD_ID=t'], ({ command }) => !command.includes('--state')],
 ];
 
 needs('sh');
@@ -94,19 +94,21 @@ async function follow(steps, { folder, variables }) {
 }
 
 it.each(READERS)(
-  'every line of the README works in a clone, if %s runs it',
-  async (_who, marks) => {
+  'every line of the README works in a clone, and each search twice, if %s runs it',
+  async (_who, marks, mayRun) => {
     needsCurl();
     const [addToPath, ...steps] = findSteps(await readPage('README.md'));
     const start = { command: 'aep monitor --port 8787 &', output: 'monitor ready at …' };
-    const resume = {
-      command: steps.find(({ command }) => command.includes('--delivery')).command,
-      output: '…\n09:00:01 s1 tool.requested …\n1 Event acknowledged, up to cursor 2…',
-    };
+    const searches = steps.filter(({ command }) => /^(?:aep tail|curl) /.test(command));
+    const delivery = searches.find(({ command }) => command.includes('--delivery'));
+    const resumes = [1, 2].map((cursor) => ({
+      command: `${delivery.command} --state cursor.json`,
+      output: `…\n1 Event acknowledged, up to cursor ${cursor}…`,
+    }));
     const { folder } = await createWorkspace();
     await symlink(join(ROOT, 'node_modules'), join(folder, 'node_modules'));
     await cp(join(folder, 'events.jsonl'), join(folder, 'docs/examples/events.jsonl'));
-    await follow([addToPath, start, ...steps, resume], {
+    await follow([addToPath, start, ...steps, ...searches, ...resumes.filter(mayRun)], {
       folder,
       variables: [`HOME=${folder}`, `PATH=${SYSTEM_PATH}`, ...marks],
     });
@@ -169,13 +171,13 @@ it("the tour's first lines provide the clone's aep and the sample Events", async
 
 it.each(READERS)(
   'every command in the tour prints what the tour shows, if %s runs it',
-  async (_who, marks) => {
+  async (_who, marks, mayRun) => {
     const steps = findSteps(await readPage('docs/kit/tour.md')).filter(
       ({ command }) => hasQuic || !command.includes('weida://'),
     );
     expect(steps).not.toEqual([]);
     const { folder, variables } = await createWorkspace();
-    await follow(steps, { folder, variables: [...variables, ...marks] });
+    await follow(steps.filter(mayRun), { folder, variables: [...variables, ...marks] });
   },
 );
 

@@ -38,7 +38,7 @@ export async function createScopeFilter(context: MonitorContext, url: string) {
   function withoutText(wire: WireEvent): WireEvent {
     if (wire.event.capture === 'redacted' || wire.event.capture === 'full') {
       context.sayOnce(
-        'Text in sessions without a project is hidden from agents. To read it, ask your user to run: aep tail --from-start',
+        'Text in sessions without a project is hidden from agents. To read it, ask your user to run: aep tail',
       );
     }
     return gateTrusted(wire, 'metadata');

@@ -27,7 +27,7 @@ export const WORDS: Readonly<Record<string, string>> = {
   ended: 'The session was closed. If you resume it in the agent, it continues here too.',
   'permission-prompt': "An agent's request for permission to use a tool. To answer, run: aep inbox",
   event:
-    'One step of an agent, as a JSON object in the Agent Event Protocol. To watch Events live, run: aep tail',
+    'One step of an agent, as a JSON object in the Agent Event Protocol. To watch Events live, run: aep tail --live',
   aep: 'The Agent Event Protocol, which programs use to report what agents do. This command is named after it.',
   hook: 'A command that an agent runs at each step. Hooks tell aepkit what the agent does. To check them, run: aep agents list',
   launcher:

@@ -57,7 +57,7 @@ it('a URL that the person names is used', async () => {
 });
 
 it.each([
-  ['tail --from-start', /run\.started/],
+  ['tail', /run\.started/],
   ['inbox --interactive --watch', /No open requests/],
 ])('aep %s ends with the collector instead of reconnecting to its port', async (line, ready) => {
   await using other = await tempDir();

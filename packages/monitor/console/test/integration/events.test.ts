@@ -52,7 +52,7 @@ it('a filter is checked as it is typed, applies only if it is valid, and is copi
   await button(page, 'Copy aep tail').click();
   await button(page, 'Copied').waitFor();
   expect(await page.evaluate('navigator.clipboard.readText()')).toContain(
-    String.raw` tail ${collector.url}/ --no-resume --filter '{"subject":"it\u0027s"}'`,
+    String.raw` tail ${collector.url}/ --filter '{"subject":"it\u0027s"}'`,
   );
   await button(page, 'Clear filter').click();
   await expect.poll(rows).toBe(2);

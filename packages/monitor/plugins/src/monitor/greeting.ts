@@ -22,7 +22,7 @@ export function formatNextSteps(greeting: Greeting): string {
     tunnel !== undefined && `  SSH   To open these links on your own computer: ${tunnel}`,
     `\nFrom another terminal${where}, send an Event and read it back:\n`,
     `  ${aep} emit --type progress.status --session hello`,
-    `  ${aep} tail --session hello --no-follow --no-resume`,
+    `  ${aep} tail --session hello --no-follow`,
   ];
   return `\n${lines.filter(Boolean).join('\n')}\n\n`;
 }
