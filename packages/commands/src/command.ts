@@ -1,6 +1,5 @@
 // Exit codes, errors and flags shared by all commands.
-import { type JsonObject, SEVERITIES, timeMs } from '@aepkit/envelope';
-import { isRfc3339 } from '@aepkit/envelope/internal';
+import { type JsonObject, SEVERITIES } from '@aepkit/envelope';
 import { isObject, tryParseJson } from '@aepkit/utils';
 import {
   Command,
@@ -8,6 +7,8 @@ import {
   InvalidArgumentError,
   Option,
 } from '@commander-js/extra-typings';
+
+import { parseTime } from './time.js';
 
 /**
  * Exit codes of `aep`. A command throws {@link CliError}, or sets `context.exitCode` if it has
@@ -65,7 +66,7 @@ export const DATA_FLAG = [
 ] as const;
 export const SINCE_FLAG = [
   '--since <time>',
-  'Only at or after this time: 2026-01-31T08:00:00Z, 2026-01-31, today, yesterday, or how long ago, such as 2h or 7d',
+  'Only at or after this time: 08:00, "2026-01-31 08:00", 2026-01-31T08:00:00Z, 2026-01-31, today, yesterday, or how long ago, such as 2h or 7d',
   pastTime,
 ] as const;
 export const UNTIL_FLAG = ['--until <time>', 'Only before this time', pastTime] as const;
@@ -127,33 +128,26 @@ export function secondsParser(max: number): (text: string) => number {
   };
 }
 
-/**
- * Parses an RFC 3339 time, a date (local midnight) or an age such as `2h` into epoch milliseconds.
- */
+/** Parses a day, a time or an age such as `2h` into epoch milliseconds. */
 export function pastTime(text: string): number {
-  return Math.max(0, parseTime(text, -1));
+  return Math.max(0, parseTimeFlag(text, -1));
 }
 
 /** Like {@link pastTime}, but a duration counts forward, and a past time is an error. */
 export function futureTime(text: string): number {
-  const time = parseTime(text, 1);
+  const time = parseTimeFlag(text, 1);
   if (time <= Date.now()) throw new InvalidArgumentError('Use a time in the future, such as 90d.');
   return time;
 }
 
 /** @param direction -1 if a duration counts back from now, 1 if it counts forward */
-function parseTime(text: string, direction: -1 | 1): number {
+function parseTimeFlag(text: string, direction: -1 | 1): number {
   const durationMs = parseDuration(text);
   if (durationMs !== undefined) return Date.now() + direction * durationMs;
-  if (text === 'today' || text === 'yesterday') {
-    return new Date(Date.now()).setHours(text === 'today' ? 0 : -24, 0, 0, 0);
-  }
-  if (isRfc3339(text)) return timeMs(text);
-  // `isRfc3339` needs the Z to check the date. `Date.parse` gets no Z, so that the day starts in
-  // local time.
-  if (isRfc3339(`${text}T00:00:00Z`)) return Date.parse(`${text}T00:00:00`);
+  const time = parseTime(text);
+  if (time !== undefined) return time;
   throw new InvalidArgumentError(
-    'Use a time such as 2026-01-31T08:00:00Z, 2026-01-31, today or yesterday, or a duration: 90s, 30m, 2h, 7d.',
+    'Use a time such as 08:00, "2026-01-31 08:00", 2026-01-31T08:00:00Z, 2026-01-31, today or yesterday, or a duration: 90s, 30m, 2h, 7d. The day and time must exist in your time zone.',
   );
 }
 
@@ -191,7 +185,7 @@ export function filterCommand(name: string, urlHelp: string = URL_FLAG[1]) {
     )
     .option(
       '--session <session>',
-      'Only this session: its id, or a prefix of at least four characters (repeatable)',
+      'Only this session: its id or, with a monitor, a prefix of at least four characters (repeatable)',
       collect,
     )
     .option('--agent <agent>', 'Only this agent, by name (repeatable)', collect)

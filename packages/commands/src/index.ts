@@ -44,8 +44,8 @@ export {
   clipOrPad,
   escapeText,
   formatJson,
-  formatTime,
   oneLine,
   paint,
   stringWidth,
 } from './terminal.js';
+export { formatTime } from './time.js';

@@ -76,8 +76,3 @@ export function formatJson(value: object): string {
 export function oneLine(text: string): string {
   return escapeText(text.replace(/[ \t\r\n]+/g, ' ').trim());
 }
-
-/** Formats a local time as `2026-01-31 08:00:00`, which the Swedish locale happens to produce. */
-export function formatTime(ms: number): string {
-  return new Date(ms).toLocaleString('sv-SE');
-}

@@ -65,7 +65,7 @@ describe('pastTime', () => {
     '2026-13-01',
     '2026-02-31',
     '2026-1-1',
-    '2026-01-31T08:00:00',
+    '2026-01-31T08',
     '-5m',
   ])('pastTime rejects %j', (text) => {
     expect(() => pastTime(text)).toThrow('Use a time such as');

@@ -8,10 +8,9 @@ import {
 import { isObject, memberPath } from '@aepkit/utils';
 
 import { clip, escapeText, paint } from '../terminal.js';
+import { formatTime } from '../time.js';
 
 const MAX_SUMMARY_COLUMNS = 160;
-/** Enough to tell UUIDv7 and timestamp ids apart. */
-const SESSION_ID_CHARS = 13;
 const COLORS = {
   debug: String,
   info: String,
@@ -22,10 +21,10 @@ const COLORS = {
 };
 
 /** Formats an Event on one line: time, session, type (colored by severity), subject and payload. */
-export function eventLine(event: AepEvent, { withDate = false } = {}): string {
+export function eventLine(event: AepEvent): string {
   const parts = [
-    paint.dim(formatTime(event.time, withDate)),
-    paint.cyan(escapeText(event.session?.slice(0, SESSION_ID_CHARS) ?? event.agent)),
+    paint.dim(formatEventTime(event.time)),
+    paint.cyan(escapeText(event.session ?? event.agent)),
     COLORS[severityOf(event)](event.type),
   ];
   if (event.subject !== undefined) parts.push(paint.bold(escapeText(event.subject)));
@@ -34,13 +33,10 @@ export function eventLine(event: AepEvent, { withDate = false } = {}): string {
   return parts.join(' ');
 }
 
-export function formatTime(time: string, withDate: boolean): string {
-  const date = new Date(time);
+function formatEventTime(time: string): string {
+  const ms = Date.parse(time);
   // An Event can have a leap second, which `Date` rejects.
-  if (Number.isNaN(date.getTime())) return escapeText(time);
-  const local = new Date(date.getTime() - date.getTimezoneOffset() * 60_000).toISOString();
-  const [day, clock] = local.split(/[T.]/);
-  return withDate ? `${day} ${clock}` : `${clock}`;
+  return Number.isNaN(ms) ? escapeText(time) : formatTime(ms, Date.now());
 }
 
 /** A usage Event has its tokens in a list, with an entry for each model. */

@@ -1,7 +1,7 @@
 import { bearer, responseText } from '@aepkit/utils/http';
 
 import type { Endpoint } from '../endpoint.js';
-import { formatTime } from './event-text.js';
+import { formatTime } from '../time.js';
 
 const GAUGE = /^aep_store_start_time_seconds (\d{1,11}(?:\.\d+)?)$/m;
 const TIMEOUT_MS = 10_000;
@@ -28,6 +28,5 @@ export async function describeLateStart(
 
   const start = Math.round(Number(seconds) * 1000);
   if (start <= since) return undefined;
-  const time = formatTime(new Date(start).toISOString(), true);
-  return `the store starts at ${time}, so earlier Events may be missing`;
+  return `the store starts at ${formatTime(start, Date.now())}, so earlier Events may be missing`;
 }

@@ -1,7 +1,7 @@
 import type { AepEvent } from '@aepkit/envelope';
 import { registry } from '@aepkit/taxonomy';
 import { buildEvent } from '@aepkit/testkit';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 
 import { eventLine, issueText } from '../../src/events/event-text.js';
 
@@ -51,6 +51,14 @@ describe('eventLine', () => {
     expect(line({ type: 'x.aepkit.run.usage', data: { models, cost: { amount: 1 } } })).toMatch(
       / model=large input=1200 output=80 model=small input=5 cost\.amount=1$/,
     );
+  });
+
+  it('eventLine shows the whole session id, and the date unless it is today', () => {
+    using _clock = vi.spyOn(Date, 'now').mockReturnValue(new Date(2026, 0, 31, 12).getTime());
+    const session = 'd17bc757-7a1c-4c5e-9d0b-3f6a8e21c4b7';
+    const on = (day: number) => line({ session, time: new Date(2026, 0, day, 8).toISOString() });
+    expect(on(31).split(' ', 2)).toEqual(['08:00:00', session]);
+    expect(on(30).split(' ', 3)).toEqual(['2026-01-30', '08:00:00', session]);
   });
 
   it('eventLine shows an unreadable time unchanged', () => {

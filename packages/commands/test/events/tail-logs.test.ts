@@ -192,6 +192,7 @@ describe('aep tail FILE', () => {
       ['tail', 'x', '--state', home.file('state'), '--lines', '1'],
       ['tail', '-', '--state', home.file('state')],
       ['tail', 'x', '--state', ''],
+      ['tail', '--since', '2026-01-31', '08:00:00'],
       ['tail', '-n', '3', '--url', 'http://127.0.0.1:9'],
       ['tail', home.file('none'), '--no-follow'],
       ['tail', home.file('none'), '--filter', '{"seq":1}'],

@@ -40,7 +40,7 @@ function toPattern(output) {
     .replace(/[$()*+.?[\\\]^{|}]/g, '\\$&')
     .replace(/^…$/gm, '[^]+')
     .replaceAll('…', '.*')
-    .replace(/^\d\d:\d\d:\d\d/gm, '[\\d:]{8}');
+    .replace(/^(?:[\d-]{10} )?\d\d:\d\d:\d\d/gm, '(?:[\\d-]{10} )?[\\d:+-]{8,}');
 }
 
 /** Creates a folder with the sample Events, and an environment with nothing but `aep` and Node. */

@@ -1,16 +1,11 @@
 // The filter that the tools share. It can only narrow what an agent may read.
+import { pastTime } from '@aepkit/commands';
 import type { SessionFilter } from '@aepkit/model/api';
 import { LIST_STATES } from '@aepkit/model/api/client';
+import { ignoreErrors } from '@aepkit/utils';
 import * as z from 'zod';
 
 import type { Selection } from './project.js';
-
-const UNITS_MS: Readonly<Record<string, number>> = {
-  m: 60_000,
-  h: 3_600_000,
-  d: 86_400_000,
-  w: 604_800_000,
-};
 
 const nameSchema = (description: string) =>
   z.string().min(1).max(1000).optional().describe(description);
@@ -18,7 +13,7 @@ const timeSchema = (description: string) =>
   z
     .string()
     .max(40)
-    .refine((text) => !Number.isNaN(parseTime(text)), 'use a form such as 2026-01-31, or 7d')
+    .refine((text) => parseTime(text) !== undefined, 'use a form such as 2026-01-31, or 7d')
     .optional()
     .describe(`${description}: an ISO 8601 date or time, or how long ago, such as 2h or 7d`);
 
@@ -52,9 +47,7 @@ function toList<Value>(value: Value | undefined): Value[] | undefined {
   return value === undefined ? undefined : [value];
 }
 
-/** Returns Unix milliseconds, or NaN. */
-function parseTime(text: string): number {
-  const [, count, unit = ''] = /^(\d{1,6})([mhdw])$/.exec(text) ?? [];
-  const ago = Date.now() - Number(count) * (UNITS_MS[unit] ?? NaN);
-  return Math.max(0, /^\d{4}-\d\d-\d\d/.test(text) ? Date.parse(text) : ago);
+/** Reads the forms of `--since`, except that a date starts in UTC, like the times in results. */
+function parseTime(text: string): number | undefined {
+  return ignoreErrors(() => pastTime(/^\d{4}-\d\d-\d\d$/.test(text) ? `${text}T00:00Z` : text));
 }

@@ -54,6 +54,7 @@ it('a search leaves out other projects, whatever its filter says', async () => {
     expect.objectContaining({ scope: ['/shop'], project: ['bank'], since: Date.UTC(2026, 0, 31) }),
   );
   expect(() => SEARCH_INPUT.parse({ query: 'round', since: 'last week' })).toThrow('7d');
+  expect(() => SEARCH_INPUT.parse({ query: 'round', since: '2026-02-31' })).toThrow('7d');
 });
 
 it('a list stops after ten pages of foreign sessions, and says where to continue', async () => {
