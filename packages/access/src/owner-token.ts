@@ -4,6 +4,7 @@ import { basename, join } from 'node:path';
 
 import { ignoreErrors, ownString } from '@aepkit/utils';
 import { isPrivate, orMissing, readPrivateFile, replaceFile } from '@aepkit/utils/files';
+import { readProcessStat } from '@aepkit/utils/proc';
 
 import { createSecret } from './secrets.js';
 
@@ -88,9 +89,15 @@ export async function readOwnerToken(
 ): Promise<OwnerToken | undefined> {
   const owner = parseOwnerToken(await readPrivateFile(file, MAX_BYTES).catch(() => ''));
   if (owner === undefined) return undefined;
-  // Signal 0 fails if the process has exited, or if its pid now belongs to another user.
-  if (!isRunning && !ignoreErrors(() => process.kill(owner.pid, 0))) return undefined;
+  if (!isRunning && !isAlive(owner.pid)) return undefined;
   return url === undefined || isSameEndpoint(url, owner.url) ? owner : undefined;
+}
+
+function isAlive(pid: number): boolean {
+  // Until its parent reaps it, a killed process still takes signals, although its port is free.
+  if (ignoreErrors(() => readProcessStat(pid).hasExited) === true) return false;
+  // Signal 0 fails if the process has exited, or if its pid now belongs to another user.
+  return ignoreErrors(() => process.kill(pid, 0)) === true;
 }
 
 export interface ProveOwnerOptions {

@@ -1,8 +1,9 @@
 import { chmod, mkdir, readdir, readFile, stat, symlink, writeFile } from 'node:fs/promises';
 
-import { tempDir } from '@aepkit/testkit';
+import { launch, tempDir } from '@aepkit/testkit';
 import { needs } from '@aepkit/testkit/system';
-import { describe, expect, it } from 'vitest';
+import { readProcessStat } from '@aepkit/utils/proc';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 
 import {
   type OwnerToken,
@@ -166,4 +167,19 @@ describe('a client of the owner', () => {
     expect(tokens.size).toBe(100);
     for (const token of tokens) expect(token).toMatch(/^aepk_[\w-]{43}$/);
   });
+});
+
+it("a killed endpoint's token is stale even before its parent reaps it", async () => {
+  needs('/proc');
+  await using dir = await tempDir();
+  const parent = launch('sh', { args: ['-c', 'sleep 60 & echo $!; exec sleep 60'] });
+  onTestFinished(async () => void (await parent.stop()));
+  const pid = Number((await parent.output(/\d+\n/))[0]);
+  await vi.waitUntil(() => readProcessStat(parent.child.pid!).program === 'sleep', 30_000);
+  await writeOwnerToken(dir.file('owner-token'), owner({ pid }));
+  expect(await readOwnerToken(dir.file('owner-token'))).toBeDefined();
+
+  process.kill(pid, 'SIGKILL');
+  await vi.waitUntil(() => readProcessStat(pid).hasExited, 30_000);
+  expect(await readOwnerToken(dir.file('owner-token'))).toBeUndefined();
 });

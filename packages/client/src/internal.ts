@@ -1,3 +1,4 @@
+export { resolveTarget } from './address.js';
 export { closedError, rejectionError } from './errors.js';
 export { RetryPolicy, type SendFailure } from './resume/retry-policy.js';
 export { Warnings } from './warnings.js';

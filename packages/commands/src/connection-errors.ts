@@ -52,7 +52,7 @@ export function describeSendError(
   { code, status, message, cause }: ClientError,
 ): string {
   return code === 'network' && status === undefined
-    ? describeUnreachable(context, url, describeCause(cause))
+    ? describeUnreachable(context, url, describeCause(cause ?? message))
     : `${message} (${code})`;
 }
 

@@ -26,6 +26,6 @@ export interface LocalCollector {
    * drops it. Undefined if the caller may see everything.
    */
   createScopeFilter(
-    url: string,
+    findUrl: () => Promise<string>,
   ): Promise<((wire: WireEvent) => Promise<WireEvent | undefined>) | undefined>;
 }

@@ -4,9 +4,9 @@ import { trustBatch } from '@aepkit/envelope/internal';
 import { delay, formatCount, systemTimers } from '@aepkit/utils';
 
 import { CliError } from '../command.js';
-import { describeSendError, describeUnreachable } from '../connection-errors.js';
+import { describeSendError } from '../connection-errors.js';
 import type { Context } from '../context.js';
-import { type Endpoint, NoCollectorError } from '../endpoint.js';
+import type { Endpoint } from '../endpoint.js';
 import { toCliError } from '../errors.js';
 import {
   connectWeida,
@@ -83,10 +83,10 @@ export class Destination {
   }
 
   async #connect(): Promise<Client> {
-    const { url, token } = this.#endpoint;
+    const { url, token, findAgain } = this.#endpoint;
     const options = { maxAttempts: MAX_ATTEMPTS };
     if (isWeida(url)) return await connectWeida(url, this.#flags.key, options);
-    return connect(url, { ...options, token });
+    return connect(findAgain ?? url, { ...options, token });
   }
 
   #formatError(error: ClientError): string {
@@ -111,26 +111,14 @@ export class Destination {
       }
       this.#context.sayOnce(`waiting for ${this.#endpoint.url}`);
       await delay(systemTimers, RETRY_INTERVAL_MS);
-      await this.#rediscover(deadline);
+      await this.#rediscover();
     }
   }
 
-  async #rediscover(deadline: number): Promise<void> {
+  async #rediscover(): Promise<void> {
     await this.close();
-    // Until the collector is back, another user may have its port.
-    while (performance.now() < deadline) {
-      const endpoint = await findEventsEndpoint(this.#context, this.#flags).catch(
-        (error: unknown) => {
-          if (!(error instanceof NoCollectorError)) throw error;
-        },
-      );
-      if (endpoint !== undefined) {
-        // Without a token, the rest of the session would be attributed to a different sender.
-        if (endpoint.token !== undefined) this.#endpoint = endpoint;
-        return;
-      }
-      await delay(systemTimers, RETRY_INTERVAL_MS);
-    }
-    throw new CliError(describeUnreachable(this.#context, this.#endpoint.url));
+    if (this.#endpoint.findAgain !== undefined) return;
+    // The user's own server may have taken over the URL.
+    this.#endpoint = await findEventsEndpoint(this.#context, this.#flags);
   }
 }

@@ -14,6 +14,8 @@ import { connectWeida, isWeida } from './weida-endpoint.js';
 
 /** How far a sender's clock may be ahead of the store's before `--since` misses its Events. */
 const MAX_CLOCK_SKEW_MS = 300_000;
+/** Looking for the user's own server only reads a file, so it needs no long backoff. */
+const OWN_SERVER = { maxBackoffMs: 1000 };
 
 export interface TailRequest {
   /** JSON text of an attr-match filter. */
@@ -41,13 +43,13 @@ export async function* subscribe(
     yield* subscribeByModel(endpoint, request);
     return;
   }
-  const { url, token } = endpoint;
+  const { url } = endpoint;
   const positions =
     request.since === undefined
       ? positionFile && (await openSessionStore(positionFile))
       : startAt(request.since);
   const from = live === true ? undefined : 'all';
-  const client = isWeida(url) ? await connectWeida(url, key) : connect(url, { token });
+  const client = isWeida(url) ? await connectWeida(url, key) : connect(...toTarget(endpoint));
   const options = defined({ filter, capture, positions, from } as const);
   yield* client.subscribe({ ...options, live: follow, signal }).items();
 }
@@ -59,13 +61,13 @@ function startAt(since: number): PositionStore {
 
 /** Filters locally, because the subscription model can't match attributes such as `severity`. */
 async function* subscribeByModel(
-  { url, token }: Endpoint,
+  endpoint: Endpoint,
   { filter, capture, live, follow, delivery, positionFile, signal, say }: TailRequest,
 ): AsyncGenerator<ResumeItem> {
   const { decodeEventMessage } = await import('@aepkit/subscription-model');
   const model = await import('@aepkit/subscription-model/client');
   const matches = createMatcher(filter);
-  const subscription = model.connect(url, { token }).subscribe({
+  const subscription = model.connect(...toTarget(endpoint)).subscribe({
     ...defined({
       capture,
       delivery,
@@ -80,20 +82,25 @@ async function* subscribeByModel(
   for await (const item of subscription.items()) {
     // Node 22 responds with 400 to an upgrade at an unknown path.
     if (item.type === 'rejected' && (item.status === 404 || item.code === 'invalid-request')) {
-      throw notServedError(url);
+      throw notServedError(endpoint.url);
     }
     if (item.type !== 'message') {
       yield item;
       continue;
     }
     const event = decodeEventMessage(item.text);
-    if (event === undefined) throw notServedError(url);
+    if (event === undefined) throw notServedError(endpoint.url);
     if (matches(event)) yield { type: 'event', ...event, replaces: false };
     if (item.message.delivery?.mode !== 'best_effort') acknowledged += 1;
   }
   if (acknowledged > 0) {
     say(`${formatCount(acknowledged, 'Event')} acknowledged, up to cursor ${subscription.cursor}`);
   }
+}
+
+/** Returns the arguments for either client's `connect`. */
+function toTarget({ url, token, findAgain }: Endpoint) {
+  return [findAgain ?? url, findAgain === undefined ? { token } : OWN_SERVER] as const;
 }
 
 function notServedError(url: string): CliError {

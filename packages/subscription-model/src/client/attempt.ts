@@ -1,6 +1,8 @@
 // Runs a single connection attempt for a subscription.
-import type { Closed, Rejected } from '@aepkit/client/resume';
+import { ClientError, type Closed, type Rejected } from '@aepkit/client/resume';
+import type { Capture } from '@aepkit/envelope';
 import {
+  abortable,
   after,
   defined,
   elementsOf,
@@ -22,9 +24,15 @@ import { openWebSocket } from '../websocket.js';
 import type { ClientItem, ClientOptions, ClosedReason, LIMITS } from './options.js';
 import type { SavedCursor } from './saved-cursor.js';
 
+interface Target {
+  readonly url: URL;
+  readonly token: string | undefined;
+}
+
 export type AttemptSettings = ClientOptions &
   typeof LIMITS & {
-    readonly url: URL;
+    readonly target: Target | (() => Promise<Target>);
+    readonly capture?: Capture;
     /** The filter without a cursor, and with a delivery mode only if the caller chose one. */
     readonly request: FilterSource;
     readonly live: boolean;
@@ -87,11 +95,11 @@ export async function* attempt(
   settings: AttemptSettings,
   resumeState: ResumeState,
 ): AsyncGenerator<ClientItem, AttemptResult> {
-  const { url, connectTimeoutMs, signal } = settings;
+  const { connectTimeoutMs, signal } = settings;
   let duplex: TextDuplex;
   try {
     duplex = await withDeadline(systemTimers, connectTimeoutMs, signal, (deadline) =>
-      openWebSocket(url, { ...settings, signal: deadline }),
+      open(settings, deadline),
     );
   } catch (error) {
     return resultFromError(error, resumeState);
@@ -109,6 +117,15 @@ export async function* attempt(
     signal.removeEventListener('abort', close);
     close();
   }
+}
+
+async function open(settings: AttemptSettings, signal: AbortSignal): Promise<TextDuplex> {
+  const { target, capture } = settings;
+  const resolved = typeof target === 'function' ? await abortable(target(), signal) : target;
+  if (resolved === undefined) throw new ClientError('network', 'the address lookup timed out');
+  const url = new URL(resolved.url);
+  if (capture !== undefined) url.searchParams.set('capture', capture);
+  return await openWebSocket(url, { ...settings, token: resolved.token, signal });
 }
 
 async function* consume(
@@ -236,6 +253,9 @@ function resultFromRejection({ code, message, retryable, details }: WireError): 
 
 /** Omits network error messages, which can contain the URL and any secrets in its query. */
 function resultFromError(error: unknown, { wasOpen }: ResumeState): AttemptResult {
+  if (error instanceof ClientError) {
+    return { type: 'closed', reason: 'no-response', detail: error.message };
+  }
   if (!(error instanceof RouteError)) {
     const detail = ownString(error, 'code') ?? 'no connection';
     return { type: 'closed', reason: 'no-response', detail };

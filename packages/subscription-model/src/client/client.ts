@@ -1,7 +1,9 @@
-import { closedError, Warnings } from '@aepkit/client/internal';
+import type { AddressLookup } from '@aepkit/client/http';
+import { closedError, resolveTarget, Warnings } from '@aepkit/client/internal';
 import { checkOptionNames, resolveLimits } from '@aepkit/utils';
 import { bearer, endpointUrl } from '@aepkit/utils/http';
 
+import type { AttemptSettings } from './attempt.js';
 import { ClientSubscription } from './client-subscription.js';
 import {
   CLIENT_OPTIONS,
@@ -13,17 +15,19 @@ import {
 
 /** A client for one producer. Supports `await using`. */
 export class SubscriptionClient implements AsyncDisposable {
-  readonly #url: URL;
+  readonly #target: AttemptSettings['target'];
   readonly #options: ClientOptions & typeof LIMITS;
   readonly #warnings = new Warnings();
   readonly #stop = new AbortController();
 
   /** @internal */
-  constructor(url: string | URL, options: ClientOptions) {
-    this.#url = toSocketUrl(url);
+  constructor(url: string | URL | AddressLookup, options: ClientOptions) {
+    this.#target = resolveTarget(url, options, ({ url: base, token }) => {
+      // Fail early if the token isn't a valid header value.
+      bearer(token);
+      return { url: toSocketUrl(base), token };
+    });
     this.#options = { ...options, ...resolveLimits(options, LIMITS) };
-    // Fail early if the token isn't a valid header value.
-    bearer(options.token);
   }
 
   /**
@@ -36,12 +40,11 @@ export class SubscriptionClient implements AsyncDisposable {
     checkOptionNames('subscribe', options, SUBSCRIBE_OPTIONS);
     const closeSignals = [this.#stop.signal, this.#options.signal];
     if (closeSignals.some((signal) => signal?.aborted)) throw closedError();
-    const url = new URL(this.#url);
-    if (options.capture !== undefined) url.searchParams.set('capture', options.capture);
     const signal = AbortSignal.any(
       [...closeSignals, options.signal].filter((each) => each !== undefined),
     );
-    return new ClientSubscription({ ...this.#options, ...options, url, signal }, this.#warnings);
+    const settings = { ...this.#options, ...options, target: this.#target, signal };
+    return new ClientSubscription(settings, this.#warnings);
   }
 
   /** Ends all subscriptions. */
@@ -57,6 +60,7 @@ export class SubscriptionClient implements AsyncDisposable {
 
 /**
  * Creates a client for an aepkit collector's base URL, or for any producer's `ws:` or `wss:` URL.
+ * If the URL or token can change, pass a function, which is called before each connection.
  *
  * @throws TypeError if the URL or token is invalid
  * @throws RangeError if a limit is invalid
@@ -66,7 +70,10 @@ export class SubscriptionClient implements AsyncDisposable {
  * for await (const message of client.subscribe({ filter: { types: 'tool.*' } })) store(message);
  * ```
  */
-export function connect(url: string | URL, options: ClientOptions = {}): SubscriptionClient {
+export function connect(
+  url: string | URL | AddressLookup,
+  options: ClientOptions = {},
+): SubscriptionClient {
   checkOptionNames('connect', options, CLIENT_OPTIONS);
   return new SubscriptionClient(url, options);
 }

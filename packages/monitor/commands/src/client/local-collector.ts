@@ -41,10 +41,10 @@ export function findLocalCollector(context: MonitorContext): LocalCollector {
       const { HistoryClient } = await import('./history-client.js');
       return await new HistoryClient(context, flags).expandId(id);
     },
-    async createScopeFilter(url) {
+    async createScopeFilter(findUrl) {
       if (findRunningAgent() === undefined) return undefined;
       const { createScopeFilter } = await import('./scope-filter.js');
-      return await createScopeFilter(context, url);
+      return await createScopeFilter(context, findUrl);
     },
   };
 }

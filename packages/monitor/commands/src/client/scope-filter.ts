@@ -19,15 +19,16 @@ const RECHECK_MS = 1000;
  * project, such as the ones it has emitted itself, keep only their metadata. Returns undefined if a
  * person is running the command.
  */
-export async function createScopeFilter(context: MonitorContext, url: string) {
+export async function createScopeFilter(context: MonitorContext, findUrl: () => Promise<string>) {
   const selection = await findSelection(context);
   if (selection === undefined) return undefined;
   const { includes, description } = selection;
-  const history = new HistoryClient(context, { url }).unlimited;
   const cache = new BoundedMap<{ scope: SessionScope; expiresAt: number }>(MAX_SESSIONS);
 
   async function loadScope(id: string): Promise<SessionScope> {
-    const list = await listSessions(history, { prefix: id }).catch(() => undefined);
+    const list = await findUrl()
+      .then((url) => listSessions(new HistoryClient(context, { url }).unlimited, { prefix: id }))
+      .catch(() => undefined);
     if (list === undefined) return 'failed';
     // Several sources can report one session.
     const sessions = list.sessions.filter(({ session }) => session === id);

@@ -4,7 +4,7 @@ import { type EndpointFlags, findEndpoint } from '@aepkit/commands';
 import { createTestHost } from '@aepkit/commands/testing';
 import { tempDir } from '@aepkit/testkit';
 import { needs } from '@aepkit/testkit/system';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished } from 'vitest';
 
 import { createContext } from '../support.js';
 
@@ -85,8 +85,8 @@ describe('findEndpoint', () => {
     await using home = await tempDir();
     await writeFile(home.file('owner-token'), owner(), { mode: 0o600 });
     const env = { AEP_DATA: home.path };
-    expect(await find({}, env)).toEqual({ url: 'http://127.0.0.1:8787/', token: OWNER });
-    expect(await find({ url: 'http://localhost:8787' }, env)).toEqual({
+    expect(await find({}, env)).toMatchObject({ url: 'http://127.0.0.1:8787/', token: OWNER });
+    expect(await find({ url: 'http://localhost:8787' }, env)).toMatchObject({
       url: 'http://127.0.0.1:8787/',
       token: OWNER,
     });
@@ -100,5 +100,37 @@ describe('findEndpoint', () => {
     });
     await writeFile(home.file('owner-token'), owner({ pid: 2 ** 22 + 1 }), { mode: 0o600 });
     await expect(find({}, env)).rejects.toThrow('cannot reach your collector');
+  });
+});
+
+describe('findAgain', () => {
+  const NEXT = 'n'.repeat(43);
+
+  async function findOwn(flags: EndpointFlags) {
+    const home = await tempDir();
+    onTestFinished(home.remove);
+    const write = (over?: object) =>
+      writeFile(home.file('owner-token'), owner(over), { mode: 0o600 });
+    await write();
+    return { write, findAgain: (await find(flags, { AEP_DATA: home.path })).findAgain! };
+  }
+
+  it("a crashed server's token file stays stale when its pid is reused", async () => {
+    const { write, findAgain } = await findOwn({});
+    expect(await findAgain()).toMatchObject({ token: OWNER });
+    for (const pid of [2 ** 22 + 1, process.pid]) {
+      await write({ pid });
+      await expect(findAgain()).rejects.toThrow('has stopped');
+    }
+    await write({ token: NEXT });
+    expect(await findAgain()).toMatchObject({ token: NEXT });
+  });
+
+  it('a command follows your server to another port, unless you named its URL', async () => {
+    const moved = { url: 'http://127.0.0.1:9/', token: NEXT };
+    const [found, named] = [await findOwn({}), await findOwn({ url: OWN_URL })];
+    await Promise.all([found.write(moved), named.write(moved)]);
+    expect(await found.findAgain()).toEqual(moved);
+    await expect(named.findAgain()).rejects.toThrow('has stopped');
   });
 });

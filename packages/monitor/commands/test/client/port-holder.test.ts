@@ -56,15 +56,12 @@ it('a URL that the person names is used', async () => {
   expect(requests).toBeGreaterThan(0);
 });
 
-it.each([
-  ['tail', /run\.started/],
-  ['inbox --interactive --watch', /No open requests/],
-])('aep %s ends with the collector instead of reconnecting to its port', async (line, ready) => {
+it('aep inbox --watch ends with the collector instead of reconnecting to its port', async () => {
   await using other = await tempDir();
   await using running = await startCollector(aepIn(other.path));
   await postEvents(running, [{ type: 'run.started' }]);
-  const command = aepIn(other.path).start(line.split(' '));
-  await command.output(ready);
+  const command = aepIn(other.path).start(['inbox', '--interactive', '--watch']);
+  await command.output(/No open requests/);
   await running.close();
   expect(await command.exit).toMatchObject({
     code: 1,
