@@ -18,29 +18,49 @@ export function escapeText(text: string): string {
   });
 }
 
+/** Text that takes one column for each code unit. */
+const PLAIN = /^[ -~…]*$/;
+
 type Measure = (text: string) => number;
 let measure: Measure | undefined;
+let segmenter: Intl.Segmenter | undefined;
+/** The widths of single code units, so it has at most 65,536 entries. */
+const unitWidths = new Map<string, number>();
 
 /** Returns the number of columns that a string takes in a terminal. */
 export function stringWidth(text: string): number {
-  if (/^[ -~…]*$/.test(text)) return text.length;
+  if (PLAIN.test(text)) return text.length;
   // Loading the library takes longer than starting Node, and most commands do not need it.
   measure ??= (createRequire(import.meta.url)('string-width') as { default: Measure }).default;
   return measure(text);
 }
 
+function graphemeWidth(grapheme: string): number {
+  const known = unitWidths.get(grapheme);
+  if (known !== undefined) return known;
+  const width = stringWidth(grapheme);
+  if (grapheme.length === 1) unitWidths.set(grapheme, width);
+  return width;
+}
+
 /** Truncates a string to a number of columns with an ellipsis, never splitting a character. */
 export function clip(text: string, columns: number): string {
-  if (stringWidth(text) <= columns) return text;
-  let prefix = '';
-  // The ellipsis takes one column.
-  let width = 1;
-  for (const { segment } of new Intl.Segmenter().segment(text)) {
-    width += stringWidth(segment);
-    if (width > columns) break;
-    prefix += segment;
+  if (PLAIN.test(text.slice(0, columns + 1))) {
+    return text.length <= columns ? text : `${text.slice(0, Math.max(0, columns - 1))}…`;
   }
-  return `${prefix}…`;
+  // Color codes take no room, which only shows when the text is measured as a whole.
+  if (text.includes('\u001b') && stringWidth(text) <= columns) return text;
+
+  segmenter ??= new Intl.Segmenter();
+  let width = 0;
+  let end = 0;
+  for (const { segment } of segmenter.segment(text)) {
+    width += graphemeWidth(segment);
+    if (width > columns) return `${text.slice(0, end)}…`;
+    // The ellipsis takes the last column.
+    if (width < columns) end += segment.length;
+  }
+  return text;
 }
 
 /**

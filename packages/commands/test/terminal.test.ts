@@ -32,4 +32,18 @@ describe('clip', () => {
     expect(clip('ab👩', 4)).toBe('ab👩');
     expect(clip('abc', 0)).toBe('…');
   });
+
+  it.each([
+    ['abcd', 'abcd'],
+    ['abcde', 'abc…'],
+    ['abcde日本', 'abc…'],
+    ['abce\u0301', 'abce\u0301'],
+    ['abe\u0301cd', 'abe\u0301…'],
+    ['abc1\ufe0f\u20e3', 'abc…'],
+    ['日本', '日本'],
+    ['日本語', '日…'],
+    ['\u001b[1mabcd\u001b[22m', '\u001b[1mabcd\u001b[22m'],
+  ])('clip fits %j into four columns as %j', (text, expected) => {
+    expect(clip(text, 4)).toBe(expected);
+  });
 });
