@@ -19,6 +19,8 @@ const EXIT_INTERRUPTED = 130;
 export interface RunOptions extends Omit<EndpointOptions, 'logger'> {
   /** @internal Extra text for the startup message, after the URL. */
   readonly description?: string;
+  /** @internal Returns a line to print below the startup message. */
+  readonly hint?: (endpoint: Endpoint) => string;
   /**
    * Returns a greeting to print after the startup message. If stderr is a terminal, it replaces
    * that message, and the log level defaults to `warn`. Only then may it contain a secret, since
@@ -82,6 +84,7 @@ export async function runEndpoint(options: RunOptions): Promise<number> {
   const greeting = await options.greet?.(endpoint);
   if (!isQuiet) report(summary.filter(Boolean).join(', '));
   if (greeting !== undefined) process.stderr.write(greeting);
+  if (options.hint !== undefined) process.stderr.write(`${options.hint(endpoint)}\n`);
 
   await stopped;
   try {

@@ -1,3 +1,4 @@
+import { localUrl } from '@aepkit/access/internal/owner-token';
 import { endpointSettings } from '@aepkit/config';
 import { runEndpoint } from '@aepkit/endpoint';
 
@@ -16,7 +17,11 @@ const COMMON_FLAGS = {
 
 export function relayCommand(context: Context, relay: Server) {
   return createServerCommand(context, [relay], COMMON_FLAGS, (sources) =>
-    runEndpoint({ ...relay, sources }),
+    runEndpoint({
+      ...relay,
+      sources,
+      hint: ({ url }) => `For other commands to find it, set AEP_URL=${localUrl(url)}`,
+    }),
   )
     .description('Run a relay. It accepts Events and passes them on, from a buffer in memory.')
     .addHelpText('after', 'Other commands need its address, in --url or AEP_URL.')

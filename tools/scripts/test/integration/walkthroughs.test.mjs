@@ -81,7 +81,9 @@ async function follow(steps, { folder, variables }) {
       const [greeting] = await server.output(/^[^{\n].*(?=\n)/m);
       ports.set(port, /127\.0\.0\.1:(\d+)/.exec(greeting)?.[1]);
       fingerprint = /weida:\/\/(\S+)@/.exec(greeting)?.[1];
-      expect(greeting, command).toMatch(new RegExp(`^${toPattern(withPorts(output))}$`));
+      const [first, ...others] = withPorts(output).split('\n').map(toPattern);
+      expect(greeting, command).toMatch(new RegExp(`^${first}$`));
+      for (const line of others) await server.output(new RegExp(`^${line}$`, 'm'));
     } else {
       const { code, stdout } = await run(withPorts(command)).exit;
       // On a slow machine, a client says that it's still connecting. An agent is told its scope.

@@ -63,6 +63,12 @@ const redelivered = (count: number) =>
     redelivered: true,
   }));
 
+it('a link asks for a token when its upstream withholds text', async () => {
+  const { give, until } = await openLink();
+  give({ type: 'withheld' });
+  await expect(until(/upstream-token-file/)).resolves.toBeDefined();
+});
+
 it('a link closes within ten seconds when another link has created a loop', async () => {
   const { chain, until } = await openLink();
   await vi.advanceTimersByTimeAsync(60_000);

@@ -69,7 +69,7 @@ function ViewOnly() {
   return (
     <Banner icon={icons.eye} action={<TryDemo variant="ghost" />}>
       This browser is view-only. To read all text and answer agents, run{' '}
-      <code>{aep.value} open</code>.
+      <code>{aep.value} open</code>. For a second monitor, use the link or command that it printed.
     </Banner>
   );
 }
