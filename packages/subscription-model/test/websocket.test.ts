@@ -54,6 +54,19 @@ describe('the client', () => {
     await expect(Array.fromAsync(subscription)).rejects.toThrow('maxMessageBytes');
   });
 
+  it('the client looks its address up for each attempt, and reports a failed lookup', async () => {
+    const { url } = await serve();
+    // The client's backoff has to elapse.
+    vi.useRealTimers();
+    const lookup = vi
+      .fn(() => Promise.resolve({ url }))
+      .mockRejectedValueOnce(new Error('not yet'));
+    await using client = connect(lookup, { minBackoffMs: 1 });
+    const items = client.subscribe().items();
+    expect((await items.next()).value).toMatchObject({ type: 'closed', detail: 'not yet' });
+    expect((await items.next()).value).toMatchObject({ type: 'open' });
+  });
+
   it('the client refuses a filter with an undefined field', async () => {
     await using client = connect('ws://127.0.0.1:1');
     const filter = { types: '*', session_id: undefined as never };

@@ -243,7 +243,7 @@ describe('aep tail FOLDER', () => {
     expect([next.code, ids(next.stdout)]).toEqual([0, idsOf([...one.slice(4), ...two.slice(2)])]);
     expect((await aep.run([...command, '--no-follow'])).stdout).toBe('');
     // The latest Events of all logs.
-    expect(ids((await aep.run([...command, '--no-follow', '-n', '2'])).stdout)).toEqual(
+    expect(ids((await aep.run(['tail', root, '--json', '--no-follow', '-n', '2'])).stdout)).toEqual(
       idsOf([...two.slice(5), ...one.slice(5)]),
     );
   });
