@@ -8,7 +8,14 @@ import {
   within,
   withResolvers,
 } from '@aepkit/utils';
-import type { GenerateTextStartEvent, ModelMessage, Telemetry, ToolApprovalStatus } from 'ai';
+import type {
+  GenerateTextStartEvent,
+  ModelMessage,
+  StepResult,
+  Telemetry,
+  ToolApprovalStatus,
+  ToolSet,
+} from 'ai';
 
 import {
   type ApprovalOptions,
@@ -220,9 +227,10 @@ export class Reporter implements Telemetry {
 
   onEnd(event: TelemetryEvent<'onEnd'>): void {
     if (!('finalStep' in event)) return;
-    const { finishReason, text } = event.finalStep;
+    const { text } = event.finalStep;
+    const failure = findFailure(event.finalStep);
     findTurn(event.callId)?.end((run) => {
-      if (finishReason === 'error') run.fail(new Error('the model stopped with an error'));
+      if (failure !== undefined) run.fail(new Error(failure));
       // With `stream`, the answer has already been sent as a message.
       else run.finish(this.#runOptions.stream === true ? undefined : text);
     });
@@ -244,6 +252,19 @@ export class Reporter implements Telemetry {
     findTurn(callId)?.fail(error);
     forgetReason(callId);
   }
+}
+
+/** Judges a turn by its last step, since any text before a call only led up to the answer. */
+function findFailure(step: StepResult<ToolSet>): string | undefined {
+  const { finishReason, rawFinishReason, text, files } = step;
+  if (finishReason === 'error') return 'the model stopped with an error';
+  if (text.trim() !== '' || files.length > 0) return undefined;
+  if (finishReason === 'length') {
+    return "the model ran out of tokens before it answered. Raise maxOutputTokens, or the model's context size";
+  }
+  if (finishReason === 'content-filter') return "the provider's content filter withheld the answer";
+  const isBroken = finishReason === 'other' && rawFinishReason === undefined;
+  return isBroken ? 'the response broke off before any answer' : undefined;
 }
 
 /** An error's stack retains the whole call, so keep it only until the SDK has reported it. */

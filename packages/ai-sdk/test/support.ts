@@ -55,12 +55,19 @@ function toStreamParts(part: Part): StreamPart[] {
   ];
 }
 
+interface Ending {
+  readonly content: Part[];
+  readonly reason: Generated['finishReason']['unified'];
+}
+
 /** A model that gives the response whose index is the number of its own earlier messages. */
-export function mockModel(...responses: (Part[] | Error)[]): MockLanguageModelV4 {
+export function mockModel(...responses: (Part[] | Ending | Error)[]): MockLanguageModelV4 {
   const respond = ({ prompt }: { prompt: readonly { role: string }[] }) => {
-    const content = responses[prompt.filter(({ role }) => role === 'assistant').length] ?? [];
-    if (content instanceof Error) throw content;
-    const unified = content.some(({ type }) => type === 'tool-call') ? 'tool-calls' : 'stop';
+    const response = responses[prompt.filter(({ role }) => role === 'assistant').length] ?? [];
+    if (response instanceof Error) throw response;
+    const { content, reason } = Array.isArray(response) ? { content: response } : response;
+    const unified =
+      reason ?? (content.some(({ type }) => type === 'tool-call') ? 'tool-calls' : 'stop');
     return { content, usage, finishReason: { unified, raw: undefined } } as const;
   };
   return new MockLanguageModelV4({

@@ -1,0 +1,46 @@
+import { describe, expect, it } from 'vitest';
+
+import { observe } from '../src/index.js';
+import { call, FUNCTIONS, mockModel, openSession, refunding, text } from './support.js';
+
+const thought = { type: 'reasoning', text: 'Hmm' } as const;
+const refund = call('refund', { order: 7 });
+const halfCall = call('refund', {}, { input: '{"order": 7' });
+
+type Cases = Record<string, Parameters<typeof mockModel>>;
+
+const FAILING: Cases = {
+  'reasoning uses up the limit': [{ content: [thought, text('\n')], reason: 'length' }],
+  'a filter withholds the answer': [{ content: [], reason: 'content-filter' }],
+  'the response breaks off in mid-thought': [{ content: [thought], reason: 'other' }],
+  'the limit keeps a call from running': [{ content: [refund, halfCall], reason: 'length' }],
+  'its only text came before a call': [
+    [text('One moment'), refund],
+    { content: [thought], reason: 'length' },
+  ],
+};
+const FINISHING: Cases = {
+  'the limit leaves half an answer': [{ content: [text('Green tea is')], reason: 'length' }],
+  'the model has nothing to add': [[refund], []],
+  'stopWhen ends it after a call': Array.from({ length: 6 }, () => [refund]),
+};
+
+describe.each(FUNCTIONS)('%s', (_, generate) => {
+  async function run(responses: Cases[string]) {
+    const { session, types } = await openSession();
+    await generate({
+      ...refunding().settings,
+      model: mockModel(...responses),
+      ...observe({ session }),
+    });
+    return await types('run.');
+  }
+
+  it.each(Object.entries(FAILING))('a turn fails if %s', async (_, responses) => {
+    expect(await run(responses)).toEqual(['run.started', 'run.failed']);
+  });
+
+  it.each(Object.entries(FINISHING))('a turn finishes if %s', async (_, responses) => {
+    expect(await run(responses)).toEqual(['run.started', 'run.finished']);
+  });
+});
