@@ -21,7 +21,7 @@ needs('sh');
 needsNginx();
 skipUnless(hasChromium, NO_CHROMIUM);
 
-const CUT_SHORT = ['assistant: tool-call', 'tool: Outcome unknown.'];
+const CUT_SHORT = ['assistant: tool-call', 'tool: Outcome unknown.', 'assistant: (interrupted)'];
 
 let project: Project;
 let browser: Awaited<ReturnType<typeof launchBrowser>>;
@@ -139,6 +139,23 @@ it('Stop in the other tab keeps the answer, even for a tab that loads before it 
   expect(await carryOn()).toEqual(['user: Hi', `assistant: ${SLOW_TO_SAVE}`]);
 });
 
+it.each([
+  ['a refused message', 'Too long. '.repeat(300)],
+  ['a turn with only reasoning', 'Overthink'],
+])('the chat reports %s, and carries on without it', async (_, text) => {
+  const { sender, other, answer, carryOn } = await startChat();
+  answer.end('Hello');
+  await sender.send(text);
+  for (const tab of [sender, other]) await expect.poll(tab.errors).toHaveLength(1);
+  expect(await carryOn()).toEqual(['user: Hi', 'assistant: Hello']);
+});
+
+it('the chat carries on after Stop before the first word', async () => {
+  const { other, carryOn } = await startChat();
+  await other.button('Stop').click();
+  expect(await carryOn()).toEqual([]);
+});
+
 it('the chat carries on after Stop while a call waits for approval', async () => {
   const { other, answer, carryOn } = await startChat();
   answer.end('Sure', { order: 1042 });
@@ -185,8 +202,8 @@ it('a crash keeps both a finished call and a running one', async () => {
   await nextHold();
   await server.stop('SIGKILL');
   await startServer();
-  const [call, result] = CUT_SHORT;
-  expect(await carryOn()).toEqual(['user: Hi', call, call, result, result]);
+  const [call, result, placeholder] = CUT_SHORT;
+  expect(await carryOn()).toEqual(['user: Hi', call, call, result, result, placeholder]);
 });
 
 it('an outage in mid-answer shows an error only while it lasts', async () => {
@@ -338,7 +355,7 @@ it('the open tabs carry on after a crash in the middle of an answer', async () =
   await bothShow('Hi', 'One');
   await server.stop('SIGKILL');
   await startServer();
-  expect(await carryOn()).toEqual(['user: Hi']);
+  expect(await carryOn()).toEqual([]);
 });
 
 it("the page and the server report an error behind an nginx without the guide's lines", async () => {

@@ -13,7 +13,7 @@ import * as ai from 'ai';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { z } from 'zod';
 
-import { observe } from '../../src/index.js';
+import { observe, repairHistory } from '../../src/index.js';
 import { call, lastPrompt, mockModel, refunding, text, typingModel, until } from '../support.js';
 
 const token = 'a-token-for-these-tests-only';
@@ -78,7 +78,13 @@ async function openChat(model: ai.LanguageModel) {
     route.match(/(?<=^import \{)[^}]*(?=\} from 'ai')/m)?.[0].match(/\w+/g) ?? [];
   const scope = {
     ...Object.fromEntries(Object.entries(ai).filter(([name]) => imported.includes(name))),
-    ...{ observe, createLocalEmitter: page.createLocalEmitter, model, tools: settings.tools },
+    ...{
+      observe,
+      repairHistory,
+      createLocalEmitter: page.createLocalEmitter,
+      model,
+      tools: settings.tools,
+    },
   };
   type Route = (request: Request) => Promise<Response>;
   const routes = await Promise.all([0, 1].map(() => evaluate<Route>(route, scope, 'POST')));
@@ -104,6 +110,8 @@ async function openChat(model: ai.LanguageModel) {
 }
 
 const refund = [text('One moment'), call('refund', { order: 7 })];
+/** The route adds this to the history, where it takes the place of one of the model's responses. */
+const PLACEHOLDER = [text('(interrupted)')];
 
 it('text streams to the chat while another tab allows its refund', async () => {
   const { page, chat, shows, spy } = await openChat(mockModel(refund, [text('Refunded')]));
@@ -121,7 +129,7 @@ it('text streams to the chat while another tab allows its refund', async () => {
 it.each(['on the page', 'in the chat'])(
   'after a stop %s, Allow is refused, and the next message can ask on another server',
   async (where) => {
-    const model = mockModel(refund, refund, [text('Refunded')]);
+    const model = mockModel(refund, PLACEHOLDER, refund, [text('Refunded')]);
     const { page, chat, shows, spy } = await openChat(model);
     const stopped = chat.sendMessage({ text: 'Refund order 7' });
     const request = await page.find('attention.requested');
@@ -139,7 +147,7 @@ it.each(['on the page', 'in the chat'])(
 );
 
 it('after a stop while an allowed tool is running, the chat carries on with that call', async () => {
-  const model = mockModel(refund, [text('Still here')]);
+  const model = mockModel(refund, PLACEHOLDER, [text('Still here')]);
   const { page, chat, shows, spy } = await openChat(model);
   spy.mockReturnValue(new Promise(() => undefined));
   const stopped = chat.sendMessage({ text: 'Refund order 7' });
@@ -149,6 +157,18 @@ it('after a stop while an allowed tool is running, the chat carries on with that
   await chat.sendMessage({ text: 'Hello?' });
   expect(shows('Still here')).toBe(true);
   expect(lastPrompt(model)).toContain('Outcome unknown.');
+});
+
+it('after a refused message, the chat carries on without it', async () => {
+  const model = mockModel([text('Still here')]);
+  vi.spyOn(model, 'doStream').mockRejectedValueOnce(new Error('the request exceeds the context'));
+  for (const level of ['error', 'warn'] as const) vi.spyOn(console, level).mockReturnValue();
+  const { chat, shows } = await openChat(model);
+  await chat.sendMessage({ text: 'Too long' });
+  expect(chat.status).toBe('error');
+  await chat.sendMessage({ text: 'Hello?' });
+  expect(shows('Still here')).toBe(true);
+  expect(lastPrompt(model)).not.toContain('Too long');
 });
 
 it('an agent asks with the settings that prepareCall gives it, and keeps its own rules', async () => {
