@@ -103,6 +103,7 @@ const bench = openBench('open-chat');
 if (hasChromium) {
   const dir = await tempDir();
   Object.assign(process.env, { DATA: dir.path, DATABASE_URL: '', NODE_ENV: '' });
+  Object.assign(process.env, { MODEL_URL: '', MODEL_NAME: '', MODEL_API_KEY: '' });
   const textBytes = await fillChat();
   const { app } = await load('routes.js');
   const { aep, closeEvents } = await load('events.js');

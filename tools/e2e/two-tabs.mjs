@@ -23,7 +23,14 @@ await using browser = await launchBrowser();
 const app = launch(process.execPath, {
   args: ['--import', './test/integration/pace.mjs', 'server.js'],
   cwd: join(ROOT, 'docs/examples/support-chat'),
-  env: { PORT: '0', DATA: dir.path, DATABASE_URL: undefined },
+  env: {
+    PORT: '0',
+    DATA: dir.path,
+    DATABASE_URL: '',
+    MODEL_URL: '',
+    MODEL_NAME: '',
+    MODEL_API_KEY: '',
+  },
 });
 const [url] = await app.output(/http:\S+/);
 const context = await browser.newContext({ viewport: TAB });

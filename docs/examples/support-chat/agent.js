@@ -1,15 +1,15 @@
 import { isStepCount, tool } from 'ai';
 import { z } from 'zod';
 
+import { model } from './model.js';
 import { requestRefund } from './refunds.js';
-import { scriptedModel } from './scripted-model.js';
 import { cancelOrder, listOrders } from './shop.js';
 
 const ROLE = 'You are the support agent of a tea shop.';
 
 /** A customer can talk the model into any call, so the model never says who the customer is. */
 export const createAgent = (turn) => ({
-  model: scriptedModel, // or 'anthropic/claude-sonnet-4.5', with AI_GATEWAY_API_KEY set
+  model,
   // A customer could imitate any message, so the shop's news goes into the instructions.
   instructions: turn.author === 'shop' ? `${ROLE} Pass on this news: ${turn.prompt}` : ROLE,
   tools: {

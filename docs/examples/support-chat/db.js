@@ -22,7 +22,7 @@ const TABLES = `
     prompt text NOT NULL,
     follows integer REFERENCES turns ON DELETE CASCADE, -- keeps late news out of a deleted chat
     reply text NOT NULL DEFAULT '[]', -- see addPart in history.js
-    status text NOT NULL DEFAULT 'running', -- then finished, stopped, failed or interrupted
+    status text NOT NULL DEFAULT 'running', -- then finished, cut, stopped, failed or interrupted
     saved timestamptz NOT NULL
   );
   CREATE INDEX IF NOT EXISTS turns_by_customer ON turns (customer, id);

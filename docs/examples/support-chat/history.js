@@ -1,9 +1,12 @@
 // What's stored of a reply, and what the model is told of the chat so far.
+import { repairHistory } from '@aepkit/ai-sdk';
+
 import { ask } from './agent.js';
 import { sql } from './db.js';
 
 const HISTORY_TURNS = 20;
 const NO_RESULT = 'This call failed, or was denied or cut short. Check whether it took effect.';
+const NO_ANSWER = { role: 'assistant', content: '(interrupted)' };
 
 /** Keeps the agent's text, each confirmation with its answer, and each call with its result. */
 export function addPart(reply, part) {
@@ -23,19 +26,37 @@ export function addPart(reply, part) {
   }
 }
 
-export async function loadHistory({ id, customer, author }) {
+export async function loadHistory({ id, customer, author, prompt }) {
   // The news is in the instructions. Given the chat, the model might answer a question twice.
   if (author === 'shop') return [{ role: 'user', content: 'Is there any news?' }];
-  const turns = await sql`SELECT author, prompt, reply FROM turns
-    WHERE customer = ${customer} AND id <= ${id} ORDER BY id DESC LIMIT ${HISTORY_TURNS}`;
-  const messages = turns
-    .reverse()
-    .flatMap(({ author, prompt, reply }) => [
-      { role: author === 'shop' ? 'assistant' : 'user', content: prompt },
-      ...JSON.parse(reply).flatMap(toMessages),
-    ]);
+  const earlier = await sql`SELECT author, prompt, reply, status FROM turns
+    WHERE customer = ${customer} AND id < ${id} ORDER BY id DESC LIMIT ${HISTORY_TURNS - 1}`;
+  const messages = [...replay(earlier), { role: 'user', content: prompt }];
   // Some providers insist that the user speaks first.
-  return messages.slice(messages.findIndex(({ role }) => role === 'user'));
+  return repairHistory(messages.slice(messages.findIndex(({ role }) => role === 'user')));
+}
+
+/**
+ * A message that the model couldn't answer is left out, or it could fail every later turn too. So
+ * are any unanswered ones just before it, which may be the real cause. Other stopped messages stay,
+ * since a customer often sends two in a row.
+ */
+function replay(newestFirst) {
+  const messages = [];
+  let isSuspect = false;
+  for (const { author, prompt: content, reply, status } of newestFirst) {
+    const answer = JSON.parse(reply).flatMap(toMessages);
+    if (author === 'shop') {
+      messages.unshift({ role: 'assistant', content }, ...answer);
+    } else if (answer.length > 0) {
+      isSuspect = false;
+      messages.unshift({ role: 'user', content }, ...answer);
+    } else {
+      isSuspect ||= status === 'failed' || status === 'cut';
+      if (!isSuspect) messages.unshift({ role: 'user', content }, NO_ANSWER);
+    }
+  }
+  return messages;
 }
 
 function toMessages({ role, text, call, input, output: value = null }) {

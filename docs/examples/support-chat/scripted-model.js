@@ -4,6 +4,7 @@ import { simulateReadableStream } from 'ai';
 import { MockLanguageModelV4 } from 'ai/test';
 
 const WORD_MS = 120;
+const MAX_MESSAGE_LENGTH = 2000;
 const GREETING =
   'Thanks for writing! Orders leave our warehouse within two days, and usually arrive within ' +
   'five. I can list your orders, cancel one that is still being packed, or ask a manager to ' +
@@ -42,23 +43,42 @@ function describe({ value = "Okay, I've left it as it is." }) {
   return `${lines.join('\n')}\n\nTo cancel or refund one, ask me with its number.`;
 }
 
+const write = (kind, text) => [
+  { type: `${kind}-start`, id: kind },
+  ...text.split(/(?= )/).map((delta) => ({ type: `${kind}-delta`, id: kind, delta })),
+  { type: `${kind}-end`, id: kind },
+];
+
+const finish = (unified) => ({
+  type: 'finish',
+  finishReason: { unified },
+  usage: { inputTokens: {}, outputTokens: {} },
+});
+
+/** Real models don't always finish their answers, so a message can ask for a bad ending. */
+function toChunks({ text, toolName, input }, message) {
+  if (toolName) {
+    const call = { toolCallId: crypto.randomUUID(), toolName, input: JSON.stringify(input) };
+    return [...write('text', text), { type: 'tool-call', ...call }, finish('tool-calls')];
+  }
+  const half = text.slice(0, text.length / 2);
+  if (/run out/i.test(message)) return [...write('text', half), finish('length')];
+  if (/overthink/i.test(message)) return [...write('reasoning', half), finish('length')];
+  if (/hang up/i.test(message)) return [...write('text', half), new Error('The connection broke.')];
+  return [...write('text', text), finish('stop')];
+}
+
 export const scriptedModel = new MockLanguageModelV4({
   async doStream({ prompt, tools }) {
+    const said = prompt.filter(({ role }) => role === 'user').map(({ content }) => content[0].text);
+    if (said.some((text) => text.length > MAX_MESSAGE_LENGTH)) {
+      throw new Error("The request exceeds the model's context.");
+    }
     const wanted = reply(prompt.at(-1), prompt[0].content);
     const isPossible = !wanted.toolName || tools.some(({ name }) => name === wanted.toolName);
-    const { text, toolName, input } = isPossible ? wanted : { text: "I can't do that here." };
-    const call = { toolCallId: crypto.randomUUID(), toolName, input: JSON.stringify(input) };
-    const chunks = [
-      { type: 'text-start', id: 'text' },
-      ...text.split(/(?= )/).map((delta) => ({ type: 'text-delta', id: 'text', delta })),
-      { type: 'text-end', id: 'text' },
-      ...(toolName ? [{ type: 'tool-call', ...call }] : []),
-      {
-        type: 'finish',
-        finishReason: { unified: toolName ? 'tool-calls' : 'stop' },
-        usage: { inputTokens: {}, outputTokens: {} },
-      },
-    ];
-    return { stream: simulateReadableStream({ chunks, chunkDelayInMs: WORD_MS }) };
+    const chunks = toChunks(isPossible ? wanted : { text: "I can't do that here." }, said.at(-1));
+    const stream = simulateReadableStream({ chunks, chunkDelayInMs: WORD_MS });
+    const transform = (chunk, to) => (chunk instanceof Error ? to.error(chunk) : to.enqueue(chunk));
+    return { stream: stream.pipeThrough(new TransformStream({ transform })) };
   },
 });

@@ -3,6 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 
 import { db } from './db.js';
 import { aep, closeEvents } from './events.js';
+import { warnIfModelIsDown } from './model.js';
 import { settleRefunds } from './refunds.js';
 import { app } from './routes.js';
 import { interruptTurns, markDeadTurns, startTurn } from './turns.js';
@@ -13,6 +14,7 @@ const server = app.listen(PORT, HOST).on('upgrade', aep.upgrade);
 await once(server, 'listening');
 for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, () => server.close());
 console.log(`Open http://${HOST}:${server.address().port}`);
+void warnIfModelIsDown();
 
 const report = (refund, news) => startTurn(refund.customer, 'shop', news, refund.turn_id);
 

@@ -8,6 +8,7 @@ import { ask, createAgent } from './agent.js';
 import { now, sql } from './db.js';
 import { aep, announce, prefixOf } from './events.js';
 import { addPart, loadHistory } from './history.js';
+import { printError, warnIfModelIsDown } from './model.js';
 
 const SHOWN_TURNS = 1000;
 const SAVE_INTERVAL_MS = 1000;
@@ -39,8 +40,9 @@ export async function startTurn(customer, author, prompt, follows = null) {
 async function runTurn(turn) {
   await announce('turns', turn.customer, turn.id);
   const timer = setInterval(() => saveProgress(turn).catch(console.error), SAVE_INTERVAL_MS);
-  const status = (await streamReply(turn).catch(console.error)) ?? 'failed';
+  const status = (await streamReply(turn).catch((error) => printError({ error }))) ?? 'failed';
   clearInterval(timer);
+  if (status === 'failed') void warnIfModelIsDown();
   // The customer has already read this answer, so a database that's restarting mustn't lose it.
   for (const deadline = Date.now() + DEAD_AFTER_MS; Date.now() < deadline;) {
     try {
@@ -72,6 +74,7 @@ async function streamReply(turn) {
     stream: true,
     ask,
     abortSignal: turn.controller.signal,
+    onIssue: printError,
   });
   const { signal } = observed;
   const result = streamText({
@@ -79,18 +82,22 @@ async function streamReply(turn) {
     ...observed,
     messages,
     abortSignal: signal,
+    onError: printError,
     // Before a tool acts, save its call, and check whether another server has ended this turn.
     // The pause lets the stream's reader catch up, or the reply might not have the call yet.
     onToolExecutionStart: () => sleep(0).then(() => saveProgress(turn)),
   });
 
-  let status = 'finished';
+  let hasFailed = false;
   for await (const part of result.stream) {
     addPart(turn.reply, part);
-    if (part.type === 'error') status = 'failed';
+    if (part.type === 'error') hasFailed = true;
   }
   if (signal.aborted) return signal.reason === SHUTDOWN ? 'interrupted' : 'stopped';
-  return status;
+  if (hasFailed) return 'failed';
+  // The token limit ends a turn in mid-sentence or in mid-thought, and the step limit after a call.
+  const { finishReason, text, toolCalls } = await result.finalStep;
+  return finishReason === 'stop' && text.trim() && toolCalls.length === 0 ? 'finished' : 'cut';
 }
 
 /**

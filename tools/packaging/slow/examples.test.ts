@@ -24,7 +24,7 @@ const RUN_ELSEWHERE = {
   // docs/examples/support-chat
   'README.md': 1,
   'docs/kit/manager-approval.md': 4,
-  'docs/kit/support-chat.md': 8,
+  'docs/kit/support-chat.md': 9,
   // packages/ai-sdk: chat
   'packages/ai-sdk/README.md': 3,
   'packages/ai-sdk/docs/reference.md': 1,

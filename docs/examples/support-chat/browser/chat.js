@@ -80,8 +80,8 @@ export function openChat(onChange, onError) {
     for await (const { type, id, subject, data } of events) {
       const part = reply.get(subject) ?? { role: 'agent', text: '' };
       const change = (fields) => reply.set(subject, { ...part, ...fields });
-      if (type === 'x.aepkit.message.delta') change({ text: part.text + data.text });
-      if (type === 'x.aepkit.message.replied') change({ text: data.text });
+      if (type === 'x.aepkit.message.delta') change({ text: part.text + data.text, isOpen: true });
+      if (type === 'x.aepkit.message.replied') change({ text: data.text, isOpen: false });
       if (type === 'attention.requested') {
         reply.set(id, { role: 'question', text: data.prompt, id });
       }
@@ -94,8 +94,10 @@ export function openChat(onChange, onError) {
     const pieces = [...(live.get(turn.id)?.reply.values() ?? [])];
     // Until the pieces have caught up, the saved text is longer.
     const reply = lengthOf(pieces) < lengthOf(turn.reply) ? turn.reply : pieces;
-    const isGone = pending.gone.some((event) => turnIdOf(event) === turn.id);
-    return { ...turn, reply, status: isGone ? 'interrupted' : 'running' };
+    const isOwn = (event) => turnIdOf(event) === turn.id;
+    if (pending.gone.some(isOwn)) return { ...turn, reply, status: 'interrupted' };
+    const isWriting = pieces.some(({ isOpen, text }) => isOpen && text.trim());
+    return { ...turn, reply, isThinking: isOnline && !isWriting && !pending.requests.some(isOwn) };
   }
 
   function fail(error) {

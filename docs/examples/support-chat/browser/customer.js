@@ -2,7 +2,12 @@ import { openChat } from './chat.js';
 import { attempt, dollars, drawList, find, showEnd } from './dom.js';
 
 const ANSWERS = { allow: 'Allowed', deny: 'Denied' };
-const ENDINGS = { stopped: 'Stopped', failed: 'Something went wrong', interrupted: 'Interrupted' };
+const ENDINGS = {
+  cut: 'This answer was cut short',
+  stopped: 'Stopped',
+  failed: 'Something went wrong',
+  interrupted: 'Interrupted',
+};
 const REFUNDS = { allow: 'Approved', deny: 'Declined', withdraw: 'Withdrawn', timeout: 'Expired' };
 
 const chat = openChat(draw, showEnd);
@@ -25,6 +30,7 @@ function draw({ turns, refunds, pending, isOnline }) {
   find('[role=status]').hidden = isOnline;
   find('#welcome').hidden = turns.length > 0;
   find('#delete').hidden = turns.length === 0;
+  find('#thinking').hidden = !turns.some(({ isThinking }) => isThinking);
   form.Stop.hidden = pending.runs.length === 0;
   const items = turns.flatMap(({ id, author, prompt, reply, status }) =>
     [

@@ -225,6 +225,27 @@ describe('the support chat in Chromium', () => {
     await tab.shows('[role=alert]', ['']);
   });
 
+  it('the page shows that the model is thinking, unless it writes or asks', async () => {
+    const app = await startApp();
+    const tab = await (await logIn(browser, app.origin, 'kim'))();
+    await tab.send(CANCEL);
+    await tab.shows('#thinking:visible', ['Thinking…']);
+    app.write(2);
+    await tab.shows('.agent, #thinking:visible', ['Of course.']);
+    app.write();
+    await tab.shows('li button, #thinking:visible', ['Allow', 'Deny']);
+  });
+
+  it('an answer that was cut short says so, even after a reload', async () => {
+    const app = await startApp();
+    const tab = await (await logIn(browser, app.origin, 'kim'))();
+    app.write();
+    await tab.send('Overthink');
+    await tab.shows('li, #thinking:visible', ['Overthink', 'This answer was cut short']);
+    await tab.page.reload();
+    await tab.shows('li, #thinking:visible', ['Overthink', 'This answer was cut short']);
+  });
+
   it("a new message cancels the chat's open turn, and Deny cancels nothing", async () => {
     const app = await startApp();
     const tab = await (await logIn(browser, app.origin, 'kim'))();

@@ -24,6 +24,9 @@ export async function startApp(settings = {}) {
     HOST: undefined,
     DATA: dir.path,
     DATABASE_URL: undefined,
+    MODEL_URL: undefined,
+    MODEL_NAME: undefined,
+    MODEL_API_KEY: undefined,
     ...settings,
   };
   const args = ['--import', './test/integration/pace.mjs', 'server.js'];
