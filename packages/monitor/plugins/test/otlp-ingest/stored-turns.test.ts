@@ -163,6 +163,34 @@ it('stores the outcomes but no text at the level metadata', async () => {
   expect(json).not.toMatch(/order|shipped|genuine|too long|password/);
 });
 
+it('ends a turn once, whichever batch has its failed request', async () => {
+  await using collector = await startIngest();
+  const build = (name: string) =>
+    buildTrace(
+      name,
+      { attributes: { ...AGENT, 'session.id': name } },
+      { name: 'chat', attributes: { 'gen_ai.usage.input_tokens': 5 }, error: 'broke' },
+    );
+  const [early, late] = [build('early'), build('late')];
+  await send(collector, [early[1]!, late[0]!]);
+  await expect.poll(() => summarize(collector, 'late')).toMatchObject([{ turns: 1 }]);
+  await send(collector, [late[1]!, early[0]!]);
+  await expect.poll(() => summarize(collector, 'late')).toMatchObject([{ input: 5 }]);
+
+  const listRuns = async () => {
+    const events = await Array.fromAsync(
+      collector.service(HISTORY)!.events(),
+      ({ json }) => JSON.parse(json) as AepEvent,
+    );
+    return events
+      .filter(({ type }) => type.startsWith('run.'))
+      .map(({ agent, type }) => `${agent} ${type}`);
+  };
+  await expect
+    .poll(listRuns)
+    .toEqual(['late run.started', 'late run.finished', 'early run.started', 'early run.failed']);
+});
+
 it('counts a running turn that it has to evict, but no other traffic', async () => {
   await using collector = await startIngest();
   const [, call] = buildTrace('busy', { attributes: AGENT }, { attributes: TOOL });

@@ -1,3 +1,4 @@
+import { findFailure, hasSucceeded } from './find-failure.js';
 import type { AgentSpan } from './read-span.js';
 
 /** How many of its nearest ancestors with token counts a span remembers. */
@@ -6,8 +7,8 @@ const MAX_TOTALS = 4;
 export interface TurnSpans {
   /** The agent span, or undefined for tool and model spans that have no such ancestor. */
   readonly span: AgentSpan | undefined;
-  /** Why the agent failed, if it did. */
-  readonly error?: string | undefined;
+  /** The span whose error or cancellation ended the turn. */
+  readonly failure?: AgentSpan | undefined;
   /** The input of its agent span, or of the workflow that this only wraps. */
   readonly prompt?: AgentSpan['input'];
   readonly parts: Part[];
@@ -41,16 +42,13 @@ interface Context {
 /**
  * Groups spans into turns, dropping any whose parents form a cycle. Unless the trace `isComplete`,
  * spans with a missing parent are held back, since that parent may put them in another turn.
- *
- * A span's tokens only count if no descendant has any, because frameworks repeat totals on agent
- * spans, and nested libraries often report the same request.
  */
 export function findTurns(
   spans: readonly AgentSpan[],
   { isComplete }: { readonly isComplete: boolean },
 ): TurnSpans[] {
   const childrenOf = Map.groupBy(spans, ({ parentSpanId }) => parentSpanId);
-  const tokenAncestors = findTokenAncestors(spans);
+  const uncounted = findUncounted(spans);
   const orphanTurn: TurnSpans = { span: undefined, parts: [], usages: [] };
   const turns: TurnSpans[] = [];
 
@@ -76,7 +74,7 @@ export function findTurns(
     const newTurn: TurnSpans = {
       span,
       prompt: span.input ?? (wrapped?.role === 'agent' ? wrapped.input : undefined),
-      error: findFailure(span, childrenOf),
+      failure: findFailure(span, childrenOf),
       parts: [],
       usages: [],
     };
@@ -91,7 +89,7 @@ export function findTurns(
     };
     const { turn, subagent, model, totals } = context;
     const isRequest = span.role === 'model' && parentContext.enclosingRole !== 'model';
-    if ((span.tokens !== undefined || isRequest) && !tokenAncestors.has(span.spanId)) {
+    if ((span.tokens !== undefined || isRequest) && !uncounted.has(span.spanId)) {
       turn.usages.push({ span, subagent, model, totals });
     }
     if (span.tokens === undefined) return context;
@@ -114,31 +112,32 @@ export function findTurns(
 }
 
 /**
- * OpenAI Agents marks an agent's span as failed, but not the workflow around it. So a turn has also
- * failed if it ends with an agent that did, unless a span around that agent has an answer.
+ * Returns the ids of the spans whose tokens don't count.
+ *
+ * - Those with a descendant that has any, because frameworks repeat totals on agent spans, and
+ *   nested libraries often report the same request.
+ * - Agents that were cancelled before any request completed. Their totals come from earlier turns.
  */
-function findFailure(
-  turnSpan: AgentSpan,
-  childrenOf: ReadonlyMap<string | undefined, readonly AgentSpan[]>,
-): string | undefined {
-  let span = turnSpan;
-  let { error } = span;
-  while (error === undefined && span.output === undefined) {
-    const children = childrenOf.get(span.spanId)?.filter(({ role }) => role !== undefined);
-    const last = children?.sort((a, b) => a.endMs - b.endMs || a.startMs - b.startMs).at(-1);
-    if (last?.role !== 'agent' && last?.role !== 'chain') break;
-    // A guardrail only fails an inner agent's step. A graph's node also fails when it just pauses.
-    const isAgentStep = span !== turnSpan && span.role === 'agent';
-    if (last.role === 'agent' || isAgentStep) error = last.error;
-    span = last;
+function findUncounted(spans: readonly AgentSpan[]): ReadonlySet<string | undefined> {
+  const uncounted = findAncestors(spans, ({ tokens }) => tokens !== undefined);
+  const cancelled = findAncestors(
+    spans,
+    ({ role, ending }) => role === 'model' && ending === 'cancelled',
+  );
+  const completed = findAncestors(spans, (span) => span.role === 'model' && hasSucceeded(span));
+  for (const { spanId, role, ending } of spans) {
+    if (role === 'model' || completed.has(spanId)) continue;
+    if (ending === 'cancelled' || cancelled.has(spanId)) uncounted.add(spanId);
   }
-  return error;
+  return uncounted;
 }
 
-function findTokenAncestors(spans: readonly AgentSpan[]): ReadonlySet<string | undefined> {
+function findAncestors(
+  spans: readonly AgentSpan[],
+  isWanted: (span: AgentSpan) => boolean,
+): Set<string | undefined> {
   const parentOf = new Map(spans.map(({ spanId, parentSpanId }) => [spanId, parentSpanId]));
-  const withTokens = spans.filter(({ tokens }) => tokens !== undefined);
-  const ancestors = new Set(withTokens.map(({ parentSpanId }) => parentSpanId));
+  const ancestors = new Set(spans.filter(isWanted).map(({ parentSpanId }) => parentSpanId));
   // Iterating a Set also visits entries added along the way, once each.
   for (const id of ancestors) ancestors.add(parentOf.get(id ?? ''));
   return ancestors;

@@ -44,6 +44,8 @@ export const NAMES = {
   functionOutput: ['traceloop.entity.output'],
   /** On a span event. */
   eventContent: ['content', 'message', 'output', 'exception.message'],
+  finishReason: ['gen_ai.response.finish_reasons', 'llm.finish_reason', 'ai.response.finishReason'],
+  errorType: ['error.type', 'strands.cancellation.type'],
   responseModel: ['gen_ai.response.model'],
   model: ['gen_ai.request.model', 'llm.model_name', 'ai.model.id'],
   inputTokens: [
@@ -150,6 +152,30 @@ export const KINDS: ReadonlyMap<string, Role> = new Map([
   ['tool', 'tool'],
   ['chat', 'model'],
   ['completion', 'model'],
+]);
+
+/** How an agent or a request says that it ended. With `calls`, the model asked for tools. */
+export type Ending = 'answered' | 'calls' | 'failed' | 'cancelled';
+
+/** Keyed by finish reason, in lower case. */
+export const ENDINGS: ReadonlyMap<string, Ending> = new Map([
+  ['stop', 'answered'],
+  ['end_turn', 'answered'],
+  ['tool_call', 'calls'],
+  ['tool_calls', 'calls'],
+  ['tool-calls', 'calls'],
+  ['tool_use', 'calls'],
+  ['error', 'failed'],
+  ['cancelled', 'cancelled'],
+  ['canceled', 'cancelled'],
+]);
+
+/** The types of error, without their module, that Python and JavaScript cancel work with. */
+export const CANCELLATIONS: ReadonlySet<string> = new Set([
+  'CancelledError',
+  'KeyboardInterrupt',
+  'AbortError',
+  'APIUserAbortError',
 ]);
 
 /** Infers `gen_ai.provider.name` from a model's name. */

@@ -8,11 +8,23 @@ import type { JsonObject, JsonValue } from '@aepkit/envelope';
 import { isCount, ownString } from '@aepkit/utils';
 
 import type { Span } from '../span.js';
-import { KINDS, type Meaning, MERGED_CALLS, NUMBERED_STEP, type Role, ROLES } from './names.js';
+import {
+  CANCELLATIONS,
+  type Ending,
+  ENDINGS,
+  KINDS,
+  type Meaning,
+  MERGED_CALLS,
+  NUMBERED_STEP,
+  type Role,
+  ROLES,
+} from './names.js';
 import {
   findAnswer,
   findArguments,
   findError,
+  findErrorType,
+  findFinishReason,
   findPrompt,
   findResult,
   findString,
@@ -50,6 +62,7 @@ export interface AgentSpan extends Pick<
   readonly input?: JsonValue | undefined;
   /** The answer or tool result. */
   readonly output?: JsonValue | undefined;
+  readonly ending?: Ending | undefined;
   readonly model?: string | undefined;
   readonly tokens?: Omit<ResponseTokens, 'model'> | undefined;
   /** For a `model` span, from the calls that it asked for. */
@@ -91,6 +104,7 @@ export function readSpan(rawSpan: Span): AgentSpan {
     ...common,
     session,
     error: findError(span),
+    ending: readEnding(span, role),
     ...readLocation(span),
     ...readDetails(span, role),
   };
@@ -103,6 +117,18 @@ function findRole({ name, attributes }: Span): Role | undefined {
     ROLES.get(name);
   const isStep = name === MERGED_CALLS || (role === 'chain' && NUMBERED_STEP.test(name));
   return isStep ? 'step' : role;
+}
+
+function readEnding(span: Span, role: Role): Ending | undefined {
+  if (CANCELLATIONS.has(findErrorType(span) ?? '')) return 'cancelled';
+  const ending = ENDINGS.get(findFinishReason(span) ?? '');
+  // An agent that times out can still repeat its last request's finish reason.
+  if (span.error !== undefined)
+    return role === 'model' && ending === 'cancelled' ? ending : 'failed';
+  // We don't show a result as the answer, since it can be a graph's whole state, but it is one.
+  const result =
+    findString(span.attributes, 'result') ?? findString(span.attributes, 'functionOutput');
+  return ending ?? (result === undefined || result === 'null' ? undefined : 'answered');
 }
 
 function readLocation({

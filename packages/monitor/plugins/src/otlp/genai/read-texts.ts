@@ -1,4 +1,4 @@
-// Finds prompts, answers, arguments and results, wherever a framework puts them.
+// Finds prompts, answers, arguments, results and errors, wherever a framework puts them.
 import type { JsonObject, JsonValue } from '@aepkit/envelope';
 import {
   elementsOf,
@@ -105,6 +105,31 @@ export function findError(span: Span): string | undefined {
   if (span.error === '') return findEventValues(span, 'exception').findLast(isNonEmptyString) ?? '';
   // LangChain appends its own stack trace directly to the exception's `repr`.
   return span.error?.split(/(?<=\))Traceback \(most recent call last\)/, 1)[0];
+}
+
+/** Returns the class of the error that ended a span, without its module. */
+export function findErrorType(span: Span): string | undefined {
+  // A span that succeeded can still record an exception that it caught.
+  const exception = span.error === undefined ? undefined : findLastEvent(span, 'exception');
+  const type =
+    findString(span.attributes, 'errorType') ??
+    ownString(exception, 'exception.type') ??
+    span.error?.split(/[:(]/, 1)[0];
+  return type?.slice(type.lastIndexOf('.') + 1);
+}
+
+/** Returns the last finish reason, in lower case. */
+export function findFinishReason(span: Span): string | undefined {
+  const reasons =
+    parseEmbedded(findValue(span.attributes, 'finishReason')) ??
+    own(findLastMessage(span.attributes), 'finish_reason') ??
+    own(findLastEvent(span, 'gen_ai.choice'), 'finish_reason');
+  const reason = elementsOf(reasons).at(-1) ?? reasons;
+  return isNonEmptyString(reason) ? reason.toLowerCase() : undefined;
+}
+
+function findLastEvent({ events = [] }: Span, name: string): JsonObject | undefined {
+  return events.findLast((event) => event.name === name)?.attributes;
 }
 
 /** Returns the content of each span event with this name. */

@@ -9,6 +9,7 @@ import {
   withExit,
 } from '@aepkit/adapters/kit';
 
+import { hasSucceeded } from './find-failure.js';
 import { findTurns, type Part, type TurnSpans, type Usage } from './find-turns.js';
 import type { AgentSpan } from './read-span.js';
 import { parseEmbedded } from './read-texts.js';
@@ -78,7 +79,7 @@ function readTurn(turn: TurnSpans, { agent, traceId }: AgentSpan): TraceTurn {
     const common = { hook_event_name: hook, session_id: session, turn_id: run, agent_id: subagent };
     return transcriptStep(common, { id: `${hook} ${name}`, ...rest });
   };
-  const { model, prompt, answer, error, startMs, endMs } = summarize(turn, sortedParts);
+  const { model, prompt, startMs, end } = summarize(turn, sortedParts);
   const argumentNames = new Map(parts.flatMap((part) => part.span.argumentNames ?? []));
   const partSteps = sortedParts.flatMap((part) =>
     readPart(part, argumentNames).map((call) =>
@@ -93,10 +94,6 @@ function readTurn(turn: TurnSpans, { agent, traceId }: AgentSpan): TraceTurn {
   });
   const innerSteps = [...usageSteps, ...partSteps].sort((a, b) => a.time - b.time);
 
-  const end: Call =
-    error === undefined
-      ? { hook: 'Stop', time: endMs, members: { last_assistant_message: answer } }
-      : { hook: 'StopFailure', time: endMs, members: { error_details: error } };
   const { folder: cwd, branch, remote } = turnSpans[0] ?? {};
   const gitStep = (name: string, event: HookEvent) =>
     toStep(name, { hook: 'Git', time: startMs, event });
@@ -136,21 +133,33 @@ function listCoveringSteps({ span: { role, traceId, spanId }, totals }: Usage): 
 }
 
 /** Fills in whatever the agent span lacks from the first or last model span. */
-function summarize({ span, prompt, error }: TurnSpans, parts: readonly Part[]) {
+function summarize({ span, prompt, failure }: TurnSpans, parts: readonly Part[]) {
   const mainSpans = parts.filter(({ subagent }) => subagent === undefined).map((part) => part.span);
   const models = mainSpans.filter(({ role }) => role === 'model');
-  // If two libraries report the last request, either can have its text.
-  const lastEndMs = models.at(-1)?.endMs ?? 0;
-  const lastRequests = models.filter(({ endMs }) => endMs >= lastEndMs);
   const extent = span ?? timeRange(mainSpans);
+  const answer = span?.output ?? findFinalText(findLast(models.filter(hasSucceeded)), mainSpans);
   return {
     model: models.find(({ model }) => model !== undefined)?.model ?? span?.model,
     prompt: prompt ?? models.find(({ input }) => input !== undefined)?.input,
-    answer: span?.output ?? findFinalText(lastRequests, mainSpans),
-    error: span === undefined ? lastRequests[0]?.error : error,
     startMs: extent.startMs,
-    endMs: extent.endMs,
+    end: {
+      ...readEnd(span === undefined ? findLast(models)[0] : failure, answer),
+      time: extent.endMs,
+    },
   };
+}
+
+/** If two libraries report the last request, either can have its text. */
+function findLast(requests: readonly AgentSpan[]): AgentSpan[] {
+  const lastEndMs = requests.at(-1)?.endMs ?? 0;
+  return requests.filter(({ endMs }) => endMs >= lastEndMs);
+}
+
+function readEnd(cause: AgentSpan | undefined, answer: AgentSpan['output']): Omit<Call, 'time'> {
+  if (cause?.ending === 'cancelled') return { hook: 'Interrupt' };
+  if (cause?.ending === 'failed')
+    return { hook: 'StopFailure', members: { error_details: cause.error } };
+  return { hook: 'Stop', members: { last_assistant_message: answer } };
 }
 
 /** Text that's followed by a call is the model's reasoning or code, not the turn's answer. */
