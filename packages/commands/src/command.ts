@@ -140,6 +140,17 @@ export function futureTime(text: string): number {
   return time;
 }
 
+/** Without quotes, the time of day would pass for an argument, such as a word to search for. */
+export function checkTimesAreQuoted(args: readonly string[]): void {
+  for (const [index, flag] of args.entries()) {
+    if (!['--since', '--until', '--before'].includes(flag)) continue;
+    const [day, clock] = args.slice(index + 1);
+    if (clock?.includes(':') === true && parseTime(`${day} ${clock}`) !== undefined) {
+      throw new UsageError(`put a date and its time in quotes: ${flag} "${day} ${clock}"`);
+    }
+  }
+}
+
 /** @param direction -1 if a duration counts back from now, 1 if it counts forward */
 function parseTimeFlag(text: string, direction: -1 | 1): number {
   const durationMs = parseDuration(text);

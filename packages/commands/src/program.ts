@@ -5,7 +5,7 @@ import {
   type Option,
 } from '@commander-js/extra-typings';
 
-import { EXIT } from './command.js';
+import { checkTimesAreQuoted, EXIT } from './command.js';
 import type { Context } from './context.js';
 import { toCliError } from './errors.js';
 
@@ -33,6 +33,7 @@ export async function runProgram<C extends Context>(
   args: readonly string[],
 ): Promise<number> {
   try {
+    checkTimesAreQuoted(args);
     const root = await createRoot(context, program, program.select?.(args) ?? [args[0] ?? '']);
     await root.parseAsync(args, { from: 'user' });
     return context.exitCode;

@@ -27,6 +27,7 @@ export async function describeLateStart(
   if (seconds === undefined) return undefined;
 
   const start = Math.round(Number(seconds) * 1000);
-  if (start <= since) return undefined;
+  // Printed times have whole seconds, and the first Event's can be passed back.
+  if (start - (start % 1000) <= since) return undefined;
   return `the store starts at ${formatTime(start, Date.now())}, so earlier Events may be missing`;
 }

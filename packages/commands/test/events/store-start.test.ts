@@ -11,7 +11,8 @@ it('tail --since says if the store starts later, whatever the filter matches', a
   const relay = await startRelay({ port: 0, buffer: 2, 'local-read': 'full' });
   onTestFinished(() => relay.close());
   const events = ['x.shop.order.failed', 'x.shop.order.placed', 'x.shop.order.failed'].map(
-    (type, seq) => buildWire({ type, seq, time: new Date(2020, 0, seq + 1).toISOString() }).json,
+    (type, seq) =>
+      buildWire({ type, seq, time: new Date(2020, 0, seq + 1, 0, 0, 0, 500).toISOString() }).json,
   );
   await aep.run(['emit', '-', '--url', relay.url], { input: events.join('\n') });
   const tail = (since: string) =>
