@@ -49,3 +49,31 @@ it('tail and emit follow your collector through a crash, and avoid a stranger on
     expect(await exit).toMatchObject({ code: 0, stdout: `${before}${after}` });
   }
 }, 60_000);
+
+it('tail recognizes your collector even if it was down at first', async () => {
+  needs('signals');
+  await using home = await tempDir();
+  const aep = aepIn(home.path);
+  const port = String(await reservePort());
+  const tail = aep.start(['tail', '--url', `http://127.0.0.1:${port}`, '--count', '1']);
+  onTestFinished(async () => void (await tail.stop('SIGKILL')));
+  await tail.output(/no answer/);
+  // The token file only appears a moment after the port has opened.
+  tail.child.kill('SIGSTOP');
+
+  const collector = aep.start(['collector', '--port', port]);
+  onTestFinished(async () => void (await collector.stop('SIGKILL')));
+  await collector.output(/ready at/);
+  await aep.call([
+    'emit',
+    '--type',
+    'progress.status',
+    '--session',
+    's',
+    '--data',
+    '{"message":"private"}',
+  ]);
+  tail.child.kill('SIGCONT');
+  expect(await tail.exit).toMatchObject({ code: 0, stdout: expect.stringContaining('private') });
+  await collector.stop();
+}, 60_000);

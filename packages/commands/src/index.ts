@@ -36,7 +36,7 @@ export {
   resolveEndpoint,
 } from './endpoint.js';
 export { toCliError } from './errors.js';
-export type { LocalCollector } from './local-collector.js';
+export type { LocalCollector, ScopeSource } from './local-collector.js';
 export { type LoadCommand, type Program, runProgram } from './program.js';
 export { loadRelayCommand, protocolCommands } from './protocol-commands.js';
 export {

@@ -26,6 +26,13 @@ export interface LocalCollector {
    * drops it. Undefined if the caller may see everything.
    */
   createScopeFilter(
-    findUrl: () => Promise<string>,
+    source: ScopeSource,
   ): Promise<((wire: WireEvent) => Promise<WireEvent | undefined>) | undefined>;
+}
+
+/** The server that knows each session's project. */
+export interface ScopeSource {
+  readonly findUrl: () => Promise<string>;
+  /** Called while it's unavailable. Resolves to false to give up, which hides the Event. */
+  readonly waitToRetry: () => Promise<boolean>;
 }

@@ -41,10 +41,10 @@ export function findLocalCollector(context: MonitorContext): LocalCollector {
       const { HistoryClient } = await import('./history-client.js');
       return await new HistoryClient(context, flags).expandId(id);
     },
-    async createScopeFilter(findUrl) {
+    async createScopeFilter(source) {
       if (findRunningAgent() === undefined) return undefined;
       const { createScopeFilter } = await import('./scope-filter.js');
-      return await createScopeFilter(context, findUrl);
+      return await createScopeFilter(context, source);
     },
   };
 }

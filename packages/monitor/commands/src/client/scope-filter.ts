@@ -1,3 +1,4 @@
+import type { ScopeSource } from '@aepkit/commands';
 import type { WireEvent } from '@aepkit/envelope';
 import { listSessions } from '@aepkit/model/api/client';
 import { gateTrusted } from '@aepkit/taxonomy/internal';
@@ -5,7 +6,7 @@ import { BoundedMap } from '@aepkit/utils';
 
 import type { MonitorContext } from '../context.js';
 import { findSelection } from './agent-scope.js';
-import { HistoryClient } from './history-client.js';
+import { HistoryClient, isUnavailable } from './history-client.js';
 
 /** `unknown`: the session has no folder, or none yet. `failed`: it couldn't be looked up. */
 type SessionScope = 'inside' | 'outside' | 'unknown' | 'failed';
@@ -19,16 +20,29 @@ const RECHECK_MS = 1000;
  * project, such as the ones it has emitted itself, keep only their metadata. Returns undefined if a
  * person is running the command.
  */
-export async function createScopeFilter(context: MonitorContext, findUrl: () => Promise<string>) {
+export async function createScopeFilter(
+  context: MonitorContext,
+  { findUrl, waitToRetry }: ScopeSource,
+) {
   const selection = await findSelection(context);
   if (selection === undefined) return undefined;
   const { includes, description } = selection;
   const cache = new BoundedMap<{ scope: SessionScope; expiresAt: number }>(MAX_SESSIONS);
 
+  async function lookUp(prefix: string) {
+    do {
+      try {
+        const history = new HistoryClient(context, { url: await findUrl() });
+        return await listSessions(history.unlimited, { prefix });
+      } catch (error) {
+        if (!isUnavailable(error)) break;
+      }
+    } while (await waitToRetry());
+    return undefined;
+  }
+
   async function loadScope(id: string): Promise<SessionScope> {
-    const list = await findUrl()
-      .then((url) => listSessions(new HistoryClient(context, { url }).unlimited, { prefix: id }))
-      .catch(() => undefined);
+    const list = await lookUp(id);
     if (list === undefined) return 'failed';
     // Several sources can report one session.
     const sessions = list.sessions.filter(({ session }) => session === id);
