@@ -123,8 +123,9 @@ function readEnding(span: Span, role: Role): Ending | undefined {
   if (CANCELLATIONS.has(findErrorType(span) ?? '')) return 'cancelled';
   const ending = ENDINGS.get(findFinishReason(span) ?? '');
   // An agent that times out can still repeat its last request's finish reason.
-  if (span.error !== undefined)
+  if (span.error !== undefined) {
     return role === 'model' && ending === 'cancelled' ? ending : 'failed';
+  }
   // We don't show a result as the answer, since it can be a graph's whole state, but it is one.
   const result =
     findString(span.attributes, 'result') ?? findString(span.attributes, 'functionOutput');

@@ -157,8 +157,9 @@ function findLast(requests: readonly AgentSpan[]): AgentSpan[] {
 
 function readEnd(cause: AgentSpan | undefined, answer: AgentSpan['output']): Omit<Call, 'time'> {
   if (cause?.ending === 'cancelled') return { hook: 'Interrupt' };
-  if (cause?.ending === 'failed')
+  if (cause?.ending === 'failed') {
     return { hook: 'StopFailure', members: { error_details: cause.error } };
+  }
   return { hook: 'Stop', members: { last_assistant_message: answer } };
 }
 
