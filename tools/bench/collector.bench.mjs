@@ -15,6 +15,7 @@ import { AEP, createHome, runTimed, startProgram } from './lib/program.mjs';
 
 const BARE = 'bare Node';
 const GREP = 'grep and jq';
+const FLAGGED = 'aepkit, with the flag';
 const ROUND_MS = size(500, 20);
 const WARM_UP_ROUNDS = size(8, 0);
 const ROUNDS = size(8, 1);
@@ -42,10 +43,16 @@ const SEARCHES = [
   { attribute: 'severity', value: 'error', text: 'error"', goal: 1 },
 ];
 
-const startCollector = (folder) =>
-  startProgram('collector', { AEP_STORE: folder, AEP_STORE_MB: '4000', AEP_LOCAL_READ: 'full' });
+const startCollector = (folder, variables) =>
+  startProgram('collector', {
+    AEP_STORE: folder,
+    AEP_STORE_MB: '4000',
+    AEP_LOCAL_READ: 'full',
+    ...variables,
+  });
 const SERVERS = {
   aepkit: startCollector,
+  [FLAGGED]: (folder) => startCollector(folder, { NODE_OPTIONS: '--max-semi-space-size=16' }),
   [BARE]: startBareNode,
   ...(hasOtelcol && {
     'otelcol, JSON': (folder) => startOtelcol(folder, 'json'),
@@ -62,6 +69,7 @@ const readPeakMb = ({ pid }) =>
 async function compareStoring({ task, goal, memoryGoal, ...shape }) {
   const sides = [];
   for (const [name, start] of Object.entries(SERVERS)) {
+    if (name === FLAGGED && memoryGoal === undefined) continue;
     const folder = createHome();
     sides.push({ name, folder, server: await start(folder), events: 0 });
   }
@@ -88,7 +96,7 @@ async function compareStoring({ task, goal, memoryGoal, ...shape }) {
     if (sumBytes(folder) < events * MIN_STORED_BYTES) throw new Error(`${name} has lost Events`);
     rmSync(folder, { recursive: true });
   }
-  const { aepkit: ours, ...peers } = times;
+  const { aepkit: ours, [FLAGGED]: flagged, ...peers } = times;
   bench.compare(task, { unit: 'µs of CPU', ours, peers, targets: toTargets(goal) });
   if (memoryGoal === undefined) return;
   for (const { name } of sides) {
@@ -97,6 +105,7 @@ async function compareStoring({ task, goal, memoryGoal, ...shape }) {
   bench.row(`aepkit's memory against ${BARE}`, memory.aepkit / memory[BARE], {
     atMost: memoryGoal,
   });
+  bench.row("aepkit's time with the flag against without", flagged / ours);
 }
 
 /** Stores sessions with one failure each, and returns how many. A fifth of the Events have text. */
