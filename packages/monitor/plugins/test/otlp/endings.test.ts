@@ -57,6 +57,10 @@ it.each<Case>([
 it.each<Case>([
   ['a retry succeeds', (bad) => [ROOT, bad(2, 1), ok(3, 1)]],
   ['a fallback step follows', (bad) => [ROOT, bad(2, 1), ok(3, 1, STEP)]],
+  [
+    'its step says that it succeeded',
+    (bad) => [ROOT, ok(2, 1, { ...STEP, 'gen_ai.task.status': 'success' }), bad(3, 2)],
+  ],
   ['a call follows', (bad) => [ROOT, bad(2, 1), ok(3, 1, TOOL)]],
   ['the request around it succeeds', (bad) => [ROOT, ok(2, 1), bad(3, 2)]],
   ['it follows the answer', (bad) => [ROOT, ok(2, 1, STEP), ok(3, 2), bad(4, 1)]],
@@ -73,6 +77,11 @@ it.each<Case>([
   ],
 ])("a failed or cancelled request doesn't count if %s", (_what, build) => {
   for (const [bad] of TROUBLES) expect(findEnd(build(bad))?.hook_event_name).toBe('Stop');
+});
+
+it("a turn stops with its last call, but doesn't fail with it", () => {
+  expect(findEnd([ROOT, ok(2, 1), cancel(3, 1, TOOL)])?.hook_event_name).toBe('Interrupt');
+  expect(findEnd([ROOT, ok(2, 1), fail(3, 1, TOOL)])?.hook_event_name).toBe('Stop');
 });
 
 it('a turn keeps its answer when a side request fails', () => {

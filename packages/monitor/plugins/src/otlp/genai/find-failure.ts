@@ -21,12 +21,18 @@ export function findFailure(turnSpan: AgentSpan, childrenOf: ChildrenOf): AgentS
   const isAnswered =
     path.some(({ ending }) => ending === 'answered') ||
     hasAnswer(listBelow(agent, childrenOf, isGroup));
-  const request = path.find((span) => span.role === 'model' && !hasSucceeded(span));
-  return findFailedAgent(path) ?? (isAnswered ? undefined : request);
+  const cause = path.find(endsTurn);
+  return findFailedAgent(path) ?? (isAnswered ? undefined : cause);
 }
 
 export function hasSucceeded({ ending }: AgentSpan): boolean {
   return ending !== 'failed' && ending !== 'cancelled';
+}
+
+/** A failed call is a result for the model, but a cancelled one means that the turn stopped. */
+function endsTurn(span: AgentSpan): boolean {
+  if (span.role === 'tool') return span.ending === 'cancelled';
+  return span.role === 'model' && !hasSucceeded(span);
 }
 
 /** OpenAI Agents marks an agent's span as failed, but not the workflow around it. */

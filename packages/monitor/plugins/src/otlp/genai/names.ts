@@ -45,6 +45,7 @@ export const NAMES = {
   /** On a span event. */
   eventContent: ['content', 'message', 'output', 'exception.message'],
   finishReason: ['gen_ai.response.finish_reasons', 'llm.finish_reason', 'ai.response.finishReason'],
+  taskStatus: ['gen_ai.task.status'],
   errorType: ['error.type', 'strands.cancellation.type'],
   responseModel: ['gen_ai.response.model'],
   model: ['gen_ai.request.model', 'llm.model_name', 'ai.model.id'],
