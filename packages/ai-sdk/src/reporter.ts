@@ -168,6 +168,7 @@ export class Reporter implements Telemetry {
         ...this.#runOptions,
         prompt: lastUserText(start.messages),
         isStream: start.operationId === 'ai.streamText',
+        isStructured: (start.output?.name ?? 'text') !== 'text',
         timeout: start.timeout,
         tools: start.tools,
         onEnd: () => lease.end(),
@@ -228,8 +229,9 @@ export class Reporter implements Telemetry {
   onEnd(event: TelemetryEvent<'onEnd'>): void {
     if (!('finalStep' in event)) return;
     const { text } = event.finalStep;
-    const failure = findFailure(event.finalStep);
-    findTurn(event.callId)?.end((run) => {
+    const turn = findTurn(event.callId);
+    turn?.end((run) => {
+      const failure = findFailure(event.finalStep, turn);
       if (failure !== undefined) run.fail(new Error(failure));
       // With `stream`, the answer has already been sent as a message.
       else run.finish(this.#runOptions.stream === true ? undefined : text);
@@ -255,15 +257,17 @@ export class Reporter implements Telemetry {
 }
 
 /** Judges a turn by its last step, since any text before a call only led up to the answer. */
-function findFailure(step: StepResult<ToolSet>): string | undefined {
-  const { finishReason, rawFinishReason, text, files } = step;
+function findFailure(step: StepResult<ToolSet>, { isStructured }: Turn): string | undefined {
+  const { finishReason, rawFinishReason, text, files, toolCalls } = step;
   if (finishReason === 'error') return 'the model stopped with an error';
-  if (text.trim() !== '' || files.length > 0) return undefined;
+  const hasContent = text.trim() !== '' || files.length > 0;
+  // Half a text is still an answer, but half an object can't be parsed.
+  if (hasContent && toolCalls.length === 0 && !isStructured) return undefined;
   if (finishReason === 'length') {
     return "the model ran out of tokens before it answered. Raise maxOutputTokens, or the model's context size";
   }
   if (finishReason === 'content-filter') return "the provider's content filter withheld the answer";
-  const isBroken = finishReason === 'other' && rawFinishReason === undefined;
+  const isBroken = !hasContent && finishReason === 'other' && rawFinishReason === undefined;
   return isBroken ? 'the response broke off before any answer' : undefined;
 }
 

@@ -25,6 +25,8 @@ export interface ReportOptions extends RunOptions {
 
 interface TurnOptions extends ReportOptions {
   readonly isStream: boolean;
+  /** Whether the answer has to match a schema. */
+  readonly isStructured: boolean;
   readonly timeout: TimeoutConfiguration<ToolSet> | undefined;
   readonly tools: ToolSet | undefined;
   /** Called in the same tick as the end is reported, since the emitter may be closing. */
@@ -45,6 +47,7 @@ export class Turn {
   readonly run: Run;
   /** Unknown if the app has set `recordInputs: false`. */
   readonly tools: ToolSet | undefined;
+  readonly isStructured: boolean;
   hasEnded = false;
   /** Until the model has responded, a tool call can only have come from the history. */
   hasResponse = false;
@@ -65,11 +68,12 @@ export class Turn {
 
   constructor(
     session: Session,
-    { isStream, stream, timeout, tools, onEnd, signal, ...options }: TurnOptions,
+    { isStream, isStructured, stream, timeout, tools, onEnd, signal, ...options }: TurnOptions,
   ) {
     this.#hidesErrors = options.hideErrors === true;
     this.#onEnd = onEnd;
     this.tools = tools;
+    this.isStructured = isStructured;
     this.#isStream = isStream;
     this.#unfollow = onAbort(signal, (reason) => this.abort(reason));
     // A shutdown doesn't wait for running tools, whose outcomes couldn't be reported anyway.

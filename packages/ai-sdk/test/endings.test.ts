@@ -1,3 +1,4 @@
+import { Output } from 'ai';
 import { describe, expect, it } from 'vitest';
 
 import { observe } from '../src/index.js';
@@ -14,6 +15,9 @@ const FAILING: Cases = {
   'a filter withholds the answer': [{ content: [], reason: 'content-filter' }],
   'the response breaks off in mid-thought': [{ content: [thought], reason: 'other' }],
   'the limit keeps a call from running': [{ content: [refund, halfCall], reason: 'length' }],
+  'its text led up to a call that was cut off': [
+    { content: [text('One moment'), refund], reason: 'length' },
+  ],
   'its only text came before a call': [
     [text('One moment'), refund],
     { content: [thought], reason: 'length' },
@@ -35,6 +39,17 @@ describe.each(FUNCTIONS)('%s', (_, generate) => {
     });
     return await types('run.');
   }
+
+  it.each([
+    ['run.failed', '{"order": 7', 'length'],
+    ['run.finished', '{"order": 7}', 'stop'],
+  ] as const)('structured output ends with %s if it is %s', async (type, json, reason) => {
+    const { session, types } = await openSession();
+    const model = mockModel({ content: [text(json)], reason });
+    const settings = { model, prompt: 'Which?', output: Output.json(), ...observe({ session }) };
+    await Promise.allSettled([generate(settings)]);
+    expect(await types('run.')).toEqual(['run.started', type]);
+  });
 
   it.each(Object.entries(FAILING))('a turn fails if %s', async (_, responses) => {
     expect(await run(responses)).toEqual(['run.started', 'run.failed']);
