@@ -1,5 +1,5 @@
 // What's stored of a reply, and what the model is told of the chat so far.
-import { repairHistory } from '@aepkit/ai-sdk';
+import { pruneUnanswered } from '@aepkit/ai-sdk';
 
 import { ask } from './agent.js';
 import { sql } from './db.js';
@@ -33,19 +33,20 @@ export async function loadHistory({ id, customer, author, prompt }) {
     WHERE customer = ${customer} AND id < ${id} ORDER BY id DESC LIMIT ${HISTORY_TURNS - 1}`;
   const messages = [...replay(earlier), { role: 'user', content: prompt }];
   // Some providers insist that the user speaks first.
-  return repairHistory(messages.slice(messages.findIndex(({ role }) => role === 'user')));
+  return pruneUnanswered(messages.slice(messages.findIndex(({ role }) => role === 'user')));
 }
 
 /**
  * A message that the model couldn't answer is left out, or it could fail every later turn too. So
- * are any unanswered ones just before it, which may be the real cause. Other stopped messages stay,
- * since a customer often sends two in a row.
+ * are any unanswered ones just before it, which may be the real cause, as may a cut-off answer that
+ * filled the context. Other stopped messages stay, since a customer often sends two in a row.
  */
 function replay(newestFirst) {
   const messages = [];
   let isSuspect = false;
   for (const { author, prompt: content, reply, status } of newestFirst) {
-    const answer = JSON.parse(reply).flatMap(toMessages);
+    const isKept = ({ role }) => role === 'tool' || !isSuspect || status !== 'cut';
+    const answer = JSON.parse(reply).filter(isKept).flatMap(toMessages);
     if (author === 'shop') {
       messages.unshift({ role: 'assistant', content }, ...answer);
     } else if (answer.length > 0) {

@@ -1,4 +1,4 @@
-export { repairHistory } from './history.js';
+export { pruneUnanswered } from './history.js';
 export { observe } from './observe.js';
 
 export type { ApprovalOptions, Ask } from './approval.js';

@@ -104,5 +104,17 @@ it("the shop's news joins the last answer, and doesn't bring back a refused mess
   await say('Hi');
   await say(TOO_LONG);
   await say('It was approved.', 'shop');
-  expect(await carryOn()).toEqual(['user: Hi', expect.stringMatching(/Thanks.*approved.*Good/)]);
+  expect(await carryOn()).toEqual(['user: Hi', expect.stringMatching(/Thanks.*approved.*Good/s)]);
+});
+
+it('a cut-off answer is left out once the next request is refused, but not its calls', async () => {
+  await say('Refund order 1042, and run out');
+  await say('Run out');
+  await say(TOO_LONG);
+  expect(await carryOn()).toEqual([
+    'user: Refund order 1042, and run out',
+    'assistant: requestRefund',
+    expect.stringMatching(/^tool: A manager/),
+    PLACEHOLDER,
+  ]);
 });

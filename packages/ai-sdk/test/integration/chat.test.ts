@@ -13,7 +13,7 @@ import * as ai from 'ai';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { z } from 'zod';
 
-import { observe, repairHistory } from '../../src/index.js';
+import { observe, pruneUnanswered } from '../../src/index.js';
 import { call, lastPrompt, mockModel, refunding, text, typingModel, until } from '../support.js';
 
 const token = 'a-token-for-these-tests-only';
@@ -80,7 +80,7 @@ async function openChat(model: ai.LanguageModel) {
     ...Object.fromEntries(Object.entries(ai).filter(([name]) => imported.includes(name))),
     ...{
       observe,
-      repairHistory,
+      pruneUnanswered,
       createLocalEmitter: page.createLocalEmitter,
       model,
       tools: settings.tools,
