@@ -126,8 +126,9 @@ function readEnding(span: Span, role: Role): Ending | undefined {
   if (span.error !== undefined) {
     return role === 'model' && ending === 'cancelled' ? ending : 'failed';
   }
-  if (role !== 'model' && findString(span.attributes, 'taskStatus') === 'success')
+  if (role !== 'model' && findString(span.attributes, 'taskStatus') === 'success') {
     return ending ?? 'answered';
+  }
   // We don't show a result as the answer, since it can be a graph's whole state, but it is one.
   const result =
     findString(span.attributes, 'result') ?? findString(span.attributes, 'functionOutput');
