@@ -13,7 +13,7 @@ import type { LogName } from '../model/history.js';
 import { AMPLE } from '../model/scenario.js';
 import { LOGS } from '../model/stores.js';
 
-const LIMITS = { depth: AMPLE, room: AMPLE, hours: AMPLE };
+const LIMITS = { depth: AMPLE, room: AMPLE, hours: AMPLE, maxQueuedBytes: Infinity };
 const SKEW_MS = 300_000;
 const BATCHES = 12;
 const PROGRAM = { commands: { 'Commands:': protocolCommands } };
