@@ -87,7 +87,9 @@ export async function startModel() {
     api.send(response, headers, { ...step, calls, usage }, body, newId);
   }
 
-  const server = createServer((request, response) => {
+  // By default, Node closes an idle connection after six seconds, and resets a request that arrives
+  // just then. Kilo takes that for being offline, and waits until it can reach the internet.
+  const server = createServer({ keepAliveTimeout: 0 }, (request, response) => {
     answer(request, response).catch((error) => response.destroy(error));
   });
   await once(server.listen(0, '127.0.0.1'), 'listening');
