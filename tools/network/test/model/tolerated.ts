@@ -133,9 +133,8 @@ export const TOLERATED: Readonly<Record<string, Excuse>> = {
     const isAboveStart = others.some(
       (other) => !isBelow(event, other) && committedAt(other, Infinity) > event.at,
     );
-    const isAtEndOfEpoch =
-      higher.length > restOfEpoch.length &&
-      restOfEpoch.every((other) => wasEverGone(history, other));
+    // Only its source's next Event in that epoch would show the hole, and there's none.
+    const isAtEndOfEpoch = restOfEpoch.every((other) => wasEverGone(history, other));
     return isUndone || isAboveStart || isAtEndOfEpoch;
   }),
 
