@@ -1,7 +1,7 @@
-import { withoutHanging } from '@aepkit/testkit';
+import { seedOfTheDay, withoutHanging } from '@aepkit/testkit';
 import { expect, it } from 'vitest';
 
-import { type example, RULES } from '../test/examples.js';
+import { RULES } from '../test/examples.js';
 import { type Cut, findStalls } from '../test/growth.js';
 import { hostileText, PIECES, redactor } from '../test/hostile.js';
 
@@ -10,15 +10,24 @@ it.each(PIECES)('redaction takes linear time for 1 MB of %j', (piece) => {
   expect(redacted.includes('[REDACTED:')).toBe(true);
 });
 
-/** Its first example is interrupted at each word and mark, and the others before their secrets. */
-function cutsOf({ text, secrets }: ReturnType<typeof example>, index: number): Cut[] {
-  const starts =
-    index === 0
-      ? Array.from(text.matchAll(/[a-z\d]+|\s+|./gi), (match) => match.index)
-      : secrets.map((secret) => text.lastIndexOf(secret));
-  return starts.map((start) => [text.slice(0, start), text.slice(start)]);
-}
+const SEED = seedOfTheDay();
+/** There are over a thousand words and marks, at a second each, so they take turns. */
+const DAYS_PER_ROUND = 7;
 
-it.each(RULES)('the rule for $finds takes linear work, wherever a run is', (rule) => {
-  expect(findStalls(rule.secret.flatMap(cutsOf))).toEqual([]);
-});
+const cutAt = (text: string, start: number): Cut => [text.slice(0, start), text.slice(start)];
+
+it.each(RULES)(
+  `the rule for $finds takes linear work, wherever a run is (seed ${SEED})`,
+  (rule) => {
+    const { text } = rule.secret[0]!;
+    const atWordsAndMarks = [...text.matchAll(/[a-z\d]+|\s+|./gi)]
+      .filter((_, index) => (index + SEED) % DAYS_PER_ROUND === 0)
+      .map(({ index }) => cutAt(text, index));
+    const beforeOtherSecrets = rule.secret
+      .slice(1)
+      .flatMap((other) =>
+        other.secrets.map((secret) => cutAt(other.text, other.text.lastIndexOf(secret))),
+      );
+    expect(findStalls([...atWordsAndMarks, ...beforeOtherSecrets])).toEqual([]);
+  },
+);

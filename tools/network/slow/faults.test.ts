@@ -1,14 +1,17 @@
+import { seedOfTheDay } from '@aepkit/testkit';
 import { beforeEach, expect, it } from 'vitest';
 
 import { hasClusters, NO_CLUSTERS } from '../test/integration/cluster.js';
 import { FLAWLESS, runFaults } from '../test/integration/faults.js';
 
-const KINDS = ['collector', 'server'] as const;
-const SEEDS = Array.from({ length: 20 }, (_, index) => index + 1);
+// A seed decides the order and timing of the faults, and every run has all of them.
+// `replicas.test.ts` runs both collectors with seed 0.
 const RUNS = [
-  ...SEEDS.map((seed, index) => [KINDS[index % KINDS.length]!, seed] as const),
-  ...SEEDS.map((seed) => ['JetStream collector', seed] as const),
-];
+  ['server', 0],
+  ['server', seedOfTheDay()],
+  ['collector', seedOfTheDay()],
+  ['JetStream collector', seedOfTheDay()],
+] as const;
 const SLOW = { timeout: 300_000 };
 
 beforeEach(({ skip }) => skip(!hasClusters, NO_CLUSTERS));

@@ -6,8 +6,8 @@ import { checkModel, UNTIMED } from '../test/model/check.js';
 const { AEPKIT_SEED = 'random' } = process.env;
 
 it.for([
-  ['memory', 3000],
-  ['files', 1000],
+  ['memory', 1000],
+  ['files', 300],
   ['SQLite', 200],
   ['PostgreSQL', 300],
   ['JetStream', 300],

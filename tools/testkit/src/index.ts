@@ -11,6 +11,7 @@ export { clientFrame, httpRequest, upgradeRequest } from './raw-requests.js';
 export { startReceiver } from './receiver.js';
 export { recordResponses } from './record-responses.js';
 export { copyTranscripts, readRecording, testHost } from './recordings.js';
+export { seedOfTheDay } from './seed.js';
 export { selfSigned } from './self-signed.js';
 export { loneSharing } from './sharing.js';
 export { cuttingProxy, rawClient } from './sockets.js';
