@@ -18,11 +18,11 @@ if (given === undefined) await writeSessions(path, size(19_000, 30));
 else copyFileSync(given, path);
 say(`a history of ${Math.round(statSync(path).size / 1e6)} MB`);
 
-const collector = await startProgram('monitor', { HOME });
-await collector.ask('api/sessions');
+const monitor = await startProgram('monitor', { HOME });
+await monitor.ask('api/sessions');
 
 async function request(target, init) {
-  const response = await fetch(`http://127.0.0.1:${collector.port}/${target}`, init);
+  const response = await fetch(`http://127.0.0.1:${monitor.port}/${target}`, init);
   const body = await response.text();
   if (!response.ok) throw new Error(body);
 }
@@ -61,12 +61,12 @@ async function post(seq) {
 
 await post(0);
 const deletion = time(() =>
-  collector.ask('api/delete', { method: 'POST', body: '{"sessionIds":[10]}' }),
+  monitor.ask('api/delete', { method: 'POST', body: '{"sessionIds":[10]}' }),
 );
 const waits = [];
 do waits.push(await time(() => post(waits.length + 1)));
 while ((await Promise.race([sleep(20), deletion])) === undefined);
 row('deleting one session', await deletion, { unit: 'ms' });
 row('longest wait of a POST while deleting', Math.max(...waits), { unit: 'ms', atMost: 1000 });
-await collector.stop();
+await monitor.stop();
 done();

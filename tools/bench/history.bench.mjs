@@ -1,4 +1,4 @@
-// Measures how long a collector takes to list, search and analyze a history of 5,000 sessions.
+// Measures how long a monitor takes to list, search and analyze a history of 5,000 sessions.
 import { randomUUID } from 'node:crypto';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -32,7 +32,7 @@ const { say, row, done } = openBench('history');
 const HOME = createHome();
 const events = await writeSessions(join(HOME, '.local/share/aepkit/history.sqlite'), SESSIONS);
 say(`${SESSIONS} sessions with ${events} Events`);
-const collector = await startProgram('monitor', { HOME });
+const monitor = await startProgram('monitor', { HOME });
 
 async function time(work) {
   const start = performance.now();
@@ -43,7 +43,7 @@ async function time(work) {
 /** Returns the median time of a request, in milliseconds. */
 async function measure(path) {
   const times = [];
-  for (let round = 0; round < ROUNDS; round += 1) times.push(await time(() => collector.ask(path)));
+  for (let round = 0; round < ROUNDS; round += 1) times.push(await time(() => monitor.ask(path)));
   return median(times);
 }
 
@@ -57,10 +57,10 @@ async function slowest(title, paths, atMost) {
   row(title, ms, { unit: 'ms', atMost, note });
 }
 
-const firstMs = await time(() => collector.ask('api/sessions'));
+const firstMs = await time(() => monitor.ask('api/sessions'));
 row('list sessions, just after startup', firstMs, { unit: 'ms' });
 
-const { total, next } = await collector.ask('api/sessions?limit=10');
+const { total, next } = await monitor.ask('api/sessions?limit=10');
 if (total.sessions !== SESSIONS) throw new Error(`the list has ${total.sessions} sessions`);
 
 const lists = ['', ...FILTERS].flatMap((filter) =>
@@ -78,10 +78,10 @@ await slowest('search for a rare phrase', ['api/search?text="ticket 17)"']);
 await slowest('search for a word that 9% of sessions contain', ['api/search?text=webhook']);
 await slowest('search for a word that every session contains', ['api/search?text=test']);
 
-row('insights, first request', await time(() => collector.ask('api/insights')), { unit: 'ms' });
+row('insights, first request', await time(() => monitor.ask('api/insights')), { unit: 'ms' });
 await slowest('insights, 30 days', ['api/insights', 'api/insights?project=shop'], INSIGHTS_MS);
 await slowest('insights, all 90 days', ['api/insights?since=0']);
-const { failures } = await collector.ask('api/insights');
+const { failures } = await monitor.ask('api/insights');
 const finding = failures.rows[0]?.finding ?? 'f0000000';
 await slowest('list the sessions behind a finding', [
   `api/sessions?finding=${finding}&since=${MONTH_AGO}`,
@@ -107,14 +107,14 @@ async function timeHooks(work) {
       tool_use_id: randomUUID(),
       tool_input: { command: 'npm test' },
     });
-    times.push(await time(() => collector.ask('hooks/claude-code', { method: 'POST', body })));
+    times.push(await time(() => monitor.ask('hooks/claude-code', { method: 'POST', body })));
   } while (!(await Promise.race([sleep(20, false), ended])));
   times.sort((a, b) => a - b);
   return { p95: times[Math.floor(0.95 * times.length)], longest: times.at(-1) };
 }
 
-const list = () => runTimed([process.execPath, AEP, 'sessions'], collector.env);
+const list = () => runTimed([process.execPath, AEP, 'sessions'], monitor.env);
 row('aep sessions', await time(list), { unit: 'ms' });
-await collector.stop();
-row('aep sessions, without a collector', await time(list), { unit: 'ms' });
+await monitor.stop();
+row('aep sessions, without a monitor', await time(list), { unit: 'ms' });
 done();

@@ -1,4 +1,4 @@
-// Measures what it costs an idle collector to follow live sessions. Each session has a process, a
+// Measures what it costs an idle monitor to follow live sessions. Each session has a process, a
 // status file and a transcript, and is in the middle of a turn. It needs Perl.
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -32,22 +32,22 @@ async function measure() {
     mkdirSync(join(home, '.claude', folder), { recursive: true });
   }
   execFileSync(process.execPath, [AEP, 'agents', 'connect', 'claude-code'], { env, stdio: 'pipe' });
-  const collector = await startProgram('monitor', env);
+  const monitor = await startProgram('monitor', env);
   const agents = [];
   try {
-    const alone = await measureLoad(collector);
+    const alone = await measureLoad(monitor);
     for (let number = 0; number < SESSIONS; number += 1) {
       agents.push(await startAgent(`session-${number}`, env));
     }
     await untilFollowed(home);
-    row(`${SESSIONS} live sessions, idle collector`, await measureLoad(collector), {
+    row(`${SESSIONS} live sessions, idle monitor`, await measureLoad(monitor), {
       unit: '% of a core',
       atMost: 2,
       note: `${alone.toFixed(2)} % without sessions`,
     });
   } finally {
     for (const agent of agents) agent.kill();
-    await collector.stop();
+    await monitor.stop();
   }
 }
 
@@ -65,7 +65,7 @@ async function startAgent(session, env) {
   return agent;
 }
 
-/** A collector that follows no session would be cheap, too. */
+/** A monitor that follows no session would be cheap, too. */
 async function untilFollowed(home) {
   const data = join(home, '.local/share/aepkit');
   for (let tries = 0; tries < 300; tries += 1) {
@@ -76,15 +76,15 @@ async function untilFollowed(home) {
     );
     if (sessions.filter(({ isAgentProcess }) => isAgentProcess).length === SESSIONS) return;
   }
-  throw new Error('the collector does not follow all sessions');
+  throw new Error('the monitor does not follow all sessions');
 }
 
-/** Returns the processor time of the collector, in percent of the time that has passed. */
-async function measureLoad(collector) {
+/** Returns the processor time of the monitor, in percent of the time that has passed. */
+async function measureLoad(monitor) {
   await sleep(WARM_UP_MS);
-  const before = await collector.used();
+  const before = await monitor.used();
   const start = performance.now();
   await sleep(MEASURE_MS);
-  const cpuMs = 1000 * ((await collector.used()).cpu - before.cpu);
+  const cpuMs = 1000 * ((await monitor.used()).cpu - before.cpu);
   return (100 * cpuMs) / (performance.now() - start);
 }

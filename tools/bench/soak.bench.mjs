@@ -1,4 +1,4 @@
-// Runs a collector at half of its capacity while consumers come and go. Its memory, handles and
+// Runs a monitor at half of its capacity while consumers come and go. Its memory, handles and
 // latency must not grow.
 //
 //   node tools/bench/soak.bench.mjs [MINUTES]
@@ -29,18 +29,18 @@ const SESSION_EVENTS = 1000;
 const bench = openBench('soak');
 const home = mkdtempSync(join(tmpdir(), 'aepkit-soak-'));
 const token = randomUUID();
-const collector = spawn(
+const monitor = spawn(
   process.execPath,
   [join(import.meta.dirname, '../../apps/cli/bin/aep.js'), 'monitor', '--port', '0'],
   { env: { HOME: home, USERPROFILE: home, AEP_TOKEN: token } },
 );
 process.once('SIGINT', () => process.exit(130));
 process.once('exit', () => {
-  collector.kill('SIGKILL');
+  monitor.kill('SIGKILL');
   rmSync(home, { recursive: true, force: true });
 });
 const url = await new Promise((resolve) => {
-  createInterface(collector.stderr).on('line', (line) => {
+  createInterface(monitor.stderr).on('line', (line) => {
     const ready = /ready at ([^\s,]+)/.exec(line);
     if (ready === null) bench.say(line);
     else resolve(ready[1]);
@@ -134,7 +134,7 @@ async function sample(perSecond) {
   const before = await readMetrics();
   const rate = await emit(SOAK_MS / SAMPLES, perSecond);
   const metrics = await readMetrics();
-  const files = `/proc/${collector.pid}/fd`;
+  const files = `/proc/${monitor.pid}/fd`;
   return {
     'Events/s': rate,
     'memory MB': metrics.aep_memory_bytes / 2 ** 20,
@@ -209,4 +209,4 @@ bench.row('connections left open', metrics.aep_connections, {
   note: `${visits} consumers came and went`,
 });
 bench.done();
-collector.kill();
+monitor.kill();

@@ -16,7 +16,7 @@ const { row, done } = openBench('startup');
 process.once('exit', useThrowawayHome());
 const folder = mkdtempSync(join(tmpdir(), 'aepkit-bench-'));
 writeFileSync(join(folder, 'empty.mjs'), '');
-// A collector that answers immediately, so that the time does not include waiting for it.
+// A monitor that answers immediately, so that the time does not include waiting for it.
 const secret = 'k'.repeat(43);
 const server = createServer((request, response) => {
   const { host, [PROOF_HEADER]: ask } = request.headers;
@@ -105,7 +105,7 @@ const sides = {
 };
 // Nothing listens on port 9, so each call goes to the spool, after those of earlier rounds.
 for (const agent of ['claude-code', 'codex', 'gemini-cli']) {
-  sides[`aep hook ${agent} (no collector)`] = {
+  sides[`aep hook ${agent} (no monitor)`] = {
     args: [AEP, 'hook', agent],
     input: readRecordedCall(agent),
     more: { AEP_URL: 'http://127.0.0.1:9', AEP_SPOOL: join(folder, agent) },

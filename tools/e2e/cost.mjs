@@ -103,7 +103,7 @@ async function timeRun(t) {
   };
 }
 
-/** Returns the processor time of our ended children, and of running processes: the collector. */
+/** Returns the processor time of our ended children, and of running processes: the monitor. */
 function readProcessorMs(running) {
   const ticks = running.reduce((sum, { pid }) => sum + readTicks(pid).own, 0);
   return (ticks + readTicks('self').children) * TICK_MS;

@@ -1,4 +1,4 @@
-// How long a hook call and the owner's page wait while a caller without a key floods the collector.
+// How long a hook call and the owner's page wait while a caller without a key floods the monitor.
 import { once } from 'node:events';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { request } from 'node:http';
@@ -22,8 +22,8 @@ process.once('exit', useThrowawayHome());
 
 const script = fileURLToPath(new URL('../test/fixtures/run-monitor.mjs', import.meta.url));
 const flags = { port: '0', data: folder, spool: 'off', capture: 'redacted' };
-const collector = launchNode(script, { args: [JSON.stringify(flags)] });
-const [, url] = await collector.output(/ready at (http:\S+:\d+)/);
+const monitor = launchNode(script, { args: [JSON.stringify(flags)] });
+const [, url] = await monitor.output(/ready at (http:\S+:\d+)/);
 const { token } = await readOwnerToken(ownerTokenFile(folder));
 
 async function post(path, body, expectedStatus = 202) {
@@ -96,7 +96,7 @@ async function measure(title, flood) {
   await Promise.all(measuring);
 }
 
-/** Returns 15 MB of hook records, which the collector has to redact again. */
+/** Returns 15 MB of hook records, which the monitor has to redact again. */
 async function createRecords(count) {
   const { adapter: definition } = await loadAgent('claude-code');
   const adapter = definition.create({ host: 'localhost', ceiling: 'redacted' });
@@ -139,7 +139,7 @@ try {
   const posted = Promise.all(parts.map((part) => post('/events', part)));
   await measure('10,000 new sessions in 20 batches', posted);
 } finally {
-  await collector.stop('SIGKILL');
+  await monitor.stop('SIGKILL');
   rmSync(folder, { recursive: true, force: true });
 }
 done();

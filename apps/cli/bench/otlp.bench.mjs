@@ -100,7 +100,7 @@ await measureHostile(
   PROTOBUF,
   buildEmptySpans(size(199_000, 10)),
 );
-// Each needs a collector of its own, which a quick run spares.
+// Each needs a monitor of its own, which a quick run spares.
 if (size(true, false)) {
   const json = (count) =>
     `{"resourceSpans":[{"scopeSpans":[{"spans":[${'{},'.repeat(count)}{}]}]}]}`;

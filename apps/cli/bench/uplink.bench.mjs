@@ -49,7 +49,7 @@ const eventOf = (session, seq, more) =>
     ...more,
   });
 /**
- * The many uplinks can block this process for so long that a collector closes an idle connection
+ * The many uplinks can block this process for so long that a monitor closes an idle connection
  * unnoticed.
  */
 const request = (url, init) =>
@@ -193,7 +193,7 @@ row(`memory of the central collector while ${LAPTOPS} laptops return together`, 
   unit: 'MB',
 });
 row(
-  'hook call meanwhile, against a collector without an uplink',
+  'hook call meanwhile, against a monitor without an uplink',
   median(hookMs.get(laptop)) / median(hookMs.get(alone)),
 );
 rmSync(folder, { recursive: true });

@@ -1,6 +1,6 @@
 // Builds `dist`: the whole program, with its threads and assets, and no dependencies. Besides a
 // small install, that gives a fast start: Node needs about a millisecond for each module, and a
-// collector has 500. The files aren't minified, so stack traces stay readable.
+// monitor has 500. The files aren't minified, so stack traces stay readable.
 import { cp, mkdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 

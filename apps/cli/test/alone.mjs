@@ -44,13 +44,13 @@ export async function run() {
       '{"session_id":"try","hook_event_name":"SessionStart"}',
     )
   ).code;
-  const collector = start(['monitor', '--port', '0', '--data', './data'], {});
+  const monitor = start(['monitor', '--port', '0', '--data', './data'], {});
   let url;
-  for await (const line of createInterface({ input: collector.stderr })) {
+  for await (const line of createInterface({ input: monitor.stderr })) {
     url = /http:\/\/127\.0\.0\.1:\d+/.exec(line)?.[0];
     if (url !== undefined) break;
   }
-  collector.stderr.resume();
+  monitor.stderr.resume();
   const env = { AEP_URL: url };
   const emit = await aep(
     ['emit', '--type', 'progress.status', '--session', 's1', '--data', '{"phase":"build"}'],
@@ -63,8 +63,8 @@ export async function run() {
     .split('\n')
     .map((line) => JSON.parse(line).type);
   const valid = (await aep(['validate', '-'], {}, tail.out)).code;
-  const ended = once(collector, 'close');
-  collector.kill('SIGTERM');
+  const ended = once(monitor, 'close');
+  monitor.kill('SIGTERM');
   const [stopped] = await ended;
   const named = [...sessions.out.matchAll(/"session":\s*"([^"]+)"/g)].map(([, name]) => name);
   return { version, hook, emit: emit.code, sessions: sessions.code, named, types, valid, stopped };

@@ -1,20 +1,20 @@
 import { buildWire, tempDir } from '@aepkit/testkit';
 import { expect, it } from 'vitest';
 
-import { aepIn, startCollector } from './support.js';
+import { aepIn, startMonitor } from './support.js';
 
 const headers = { 'content-type': 'application/json', 'aep-version': '0.1' };
 
 it(
-  'backup copies the history while the collector runs, and restore brings it back after aep monitor stop',
+  'backup copies the history while the monitor runs, and restore brings it back after aep monitor stop',
   { timeout: 60_000 },
   async () => {
     await using home = await tempDir();
     const aep = aepIn(home.path);
     const [data, copy] = [home.file('data'), home.file('copy.sqlite')];
     const env = { AEP_DATA: data };
-    const collector = await startCollector(aep, ['--data', data]);
-    await fetch(`${collector.url}/events`, {
+    const monitor = await startMonitor(aep, ['--data', data]);
+    await fetch(`${monitor.url}/events`, {
       method: 'POST',
       body: buildWire({ id: 'kept' }).json,
       headers,
@@ -23,7 +23,7 @@ it(
       code: 0,
       stderr: `Copied the history to ${copy}. Only you can read that file.\n`,
     });
-    await fetch(`${collector.url}/events`, {
+    await fetch(`${monitor.url}/events`, {
       method: 'POST',
       body: buildWire({ id: 'later', seq: 1 }).json,
       headers,
@@ -36,7 +36,7 @@ it(
       code: 0,
       stderr: 'Stopped the monitor.\n',
     });
-    expect(await collector.process.exit).toMatchObject({ code: 0 });
+    expect(await monitor.process.exit).toMatchObject({ code: 0 });
     expect(
       JSON.parse((await aep.call(['history', 'restore', copy, '--json'], { env })).stdout),
     ).toEqual({

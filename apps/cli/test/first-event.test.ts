@@ -1,4 +1,4 @@
-// Starts the collector as `npm start` does, and then follows only what the terminal prints.
+// Starts the monitor as `npm start` does, and then follows only what the terminal prints.
 import { spawnSync } from 'node:child_process';
 import { mkdir, symlink } from 'node:fs/promises';
 import { delimiter, dirname } from 'node:path';

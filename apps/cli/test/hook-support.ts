@@ -26,7 +26,7 @@ export const APPROVED_STORY = [
   '9 session.ended',
 ];
 
-/** Returns the Events that a collector has of a session. */
+/** Returns the Events that a monitor has of a session. */
 export async function storedEvents(
   url: string,
   session: string,
@@ -41,13 +41,13 @@ export async function storedEvents(
   return events.filter((event) => event.session === session);
 }
 
-/** Returns positions and types of a session's Events, after the collector has emptied a spool. */
+/** Returns positions and types of a session's Events, after the monitor has emptied a spool. */
 export async function storyOf(url: string, session: string, spool: string): Promise<string[]> {
   await vi.waitUntil(() => !hasLines(spool), 60_000);
   return (await storedEvents(url, session)).map(({ seq, type }) => `${seq} ${type}`);
 }
 
-/** Returns the spool of a user for the collector at a URL of this machine. */
+/** Returns the spool of a user for the monitor at a URL of this machine. */
 export function spoolFor(home: string, url: string): string {
   return join(home, SPOOL, 'hooks', `local-${new URL(url).port}`);
 }

@@ -5,22 +5,22 @@ import { needs } from '@aepkit/testkit/system';
 import { afterAll, describe, expect, it } from 'vitest';
 
 import { recordedSessions } from './recorded.js';
-import { aepIn, startCollector } from './support.js';
+import { aepIn, startMonitor } from './support.js';
 
 const parsed = (text: string): { type: string; id: string; session: string }[] =>
   lines(text).map((line) => JSON.parse(line) as never);
 
 describe('a person with an agent', () => {
   it(
-    'a person runs an agent, restarts the collector, and continues exactly where tail stopped',
+    'a person runs an agent, restarts the monitor, and continues exactly where tail stopped',
     { timeout: 60_000 },
     async () => {
       needs('signals');
       await using home = await tempDir();
       const aep = aepIn(home.path);
       const data = ['--data', home.file('data')];
-      let collector = await startCollector(aep, data);
-      const at = (env = collector.url): Record<string, string> => ({ AEP_URL: env });
+      let monitor = await startMonitor(aep, data);
+      const at = (env = monitor.url): Record<string, string> => ({ AEP_URL: env });
 
       const play = async (session: number): Promise<void> => {
         for (const payload of recordedSessions[session] ?? []) {
@@ -28,7 +28,7 @@ describe('a person with an agent', () => {
             home: home.path,
             body: JSON.stringify(payload),
           };
-          expect((await fetchAsHook(`${collector.url}/hooks/claude-code`, init)).ok).toBe(true);
+          expect((await fetchAsHook(`${monitor.url}/hooks/claude-code`, init)).ok).toBe(true);
         }
       };
 
@@ -48,8 +48,8 @@ describe('a person with an agent', () => {
         ['tool.requested', 'tool.completed'],
       ]);
 
-      expect((await collector.process.stop('SIGTERM')).code).toBe(0);
-      collector = await startCollector(aep, data);
+      expect((await monitor.process.stop('SIGTERM')).code).toBe(0);
+      monitor = await startMonitor(aep, data);
       await play(1);
       const second = await aep.run(tail, { env: at() });
       expect(parsed(second.stdout).map(({ type }) => type)).toEqual([
@@ -69,19 +69,19 @@ describe('a person with an agent', () => {
 
       const sessions = await aep.call(['sessions'], { env: at() });
       expect(sessions.stdout).toMatch(/ Claude Code +Done [^]*^2 sessions/m);
-      await collector.process.stop();
+      await monitor.process.stop();
     },
   );
 
   it(
-    'a person sees each new Event once, also after a restart of the collector',
+    'a person sees each new Event once, also after a restart of the monitor',
     { timeout: 60_000 },
     async () => {
       needs('signals');
       await using home = await tempDir();
       const aep = aepIn(home.path);
       const data = ['--data', home.file('data')];
-      const first = await startCollector(aep, [...data, '--port', String(await reservePort())]);
+      const first = await startMonitor(aep, [...data, '--port', String(await reservePort())]);
       const tail = aep.start(['tail', '--json', '--url', first.url]);
       const send = (from: number): Promise<unknown> =>
         aep.call(['emit', '-', '--url', first.url], {
@@ -92,7 +92,7 @@ describe('a person with an agent', () => {
       await send(0);
       await tail.output(/"seq":2\b/);
       await first.process.stop();
-      const second = await startCollector(aep, [...data, '--port', first.port]);
+      const second = await startMonitor(aep, [...data, '--port', first.port]);
       await send(3);
       await tail.output(/"seq":5\b/);
       await tail.stop('SIGINT');
@@ -108,17 +108,17 @@ describe('a person with an agent', () => {
 describe('tail', async () => {
   const home = await tempDir();
   const aep = aepIn(home.path);
-  const collector = await startCollector(aep, ['--data', home.file('data')]);
-  afterAll(() => collector.process.stop().then(home.remove));
+  const monitor = await startMonitor(aep, ['--data', home.file('data')]);
+  afterAll(() => monitor.process.stop().then(home.remove));
 
   it('tail ends quietly when its reader closes the pipe', { timeout: 60_000 }, async () => {
     await aep.call(['emit', '-'], {
-      env: { AEP_URL: collector.url },
+      env: { AEP_URL: monitor.url },
       input: buildSession(20, { session: 'long', data: { text: 'x'.repeat(50_000) } })
         .map(({ json }) => json)
         .join('\n'),
     });
-    const tail = aep.start(['tail', '--json', '--url', collector.url]);
+    const tail = aep.start(['tail', '--json', '--url', monitor.url]);
     await tail.output(/\n/);
     tail.child.stdout?.destroy();
     const { code, stderr } = await tail.exit;

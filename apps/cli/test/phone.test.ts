@@ -5,7 +5,7 @@ import { fakeTailscale, TAILNET_HOST } from '@aepkit/testkit/phone';
 import { needs } from '@aepkit/testkit/system';
 import { expect, it } from 'vitest';
 
-import { aepIn, startCollector } from './support.js';
+import { aepIn, startMonitor } from './support.js';
 
 it(
   'aep access pair --phone lets Tailscale serve the page if it is installed, and uninstall takes that back',
@@ -15,19 +15,19 @@ it(
     await using home = await tempDir();
     const aep = aepIn(home.path);
     const env = { PATH: home.file('bin') };
-    const collector = await startCollector(aep, [], env);
+    const monitor = await startMonitor(aep, [], env);
     try {
       expect((await aep.run(['access', 'pair', '--phone'])).stderr).toContain('Install Tailscale');
       const tailscale = fakeTailscale(home.file('bin'));
       const { stdout } = await aep.run(['access', 'pair', '--phone']);
       expect(stdout).toMatch(new RegExp(`^https://${TAILNET_HOST}/\\S*#code=`));
-      expect(tailscale.findTarget()).toBe(collector.url);
+      expect(tailscale.findTarget()).toBe(monitor.url);
 
       await aep.run(['uninstall', '--yes'], { env });
       expect(tailscale.findTarget()).toBeUndefined();
       expect(await readFile(home.file('.config/aepkit/config.toml'), 'utf8')).toBe('');
     } finally {
-      await collector.process.stop();
+      await monitor.process.stop();
     }
   },
 );

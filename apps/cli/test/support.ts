@@ -60,7 +60,7 @@ export function aepIn(home: string): Aep {
 }
 
 /** Starts `aep monitor`, and returns its URL. */
-export async function startCollector(
+export async function startMonitor(
   aep: Aep,
   args: readonly string[] = [],
   env: Readonly<Record<string, string>> = {},
@@ -70,35 +70,35 @@ export async function startCollector(
   return { url: match[1] ?? '', port: match[2] ?? '', process };
 }
 
-/** Server that hook commands accept as the collector of their user. */
-export interface FakeCollector extends AsyncDisposable {
+/** Server that hook commands accept as the monitor of their user. */
+export interface FakeMonitor extends AsyncDisposable {
   readonly url: string;
   /** Everything that it received, including proofs. */
   readonly got: string[];
 }
 
 /**
- * Answers a hook command that asks for a proof, although it is not the collector that has the key.
+ * Answers a hook command that asks for a proof, although it is not the monitor that has the key.
  */
 export type Stranger = (socket: Socket, request: string, key: string) => void;
 
-/** Returns the answer of a collector to a hook command that asks for a proof. */
+/** Returns the answer of a monitor to a hook command that asks for a proof. */
 export function proofFor(request: string, secret: string): string {
   const [, host = '', nonce = ''] = /\r\nhost: (\S+)\r\naep-proof: (\S+) /.exec(request) ?? [];
   return `HTTP/1.1 204 No Content\r\n${PROOF_HEADER}: ${createHookProof({ secret, host, nonce }).response}\r\n\r\n`;
 }
 
 /**
- * Listens on a port, leaves a key as a collector does, proves it to hook commands, and then answers
+ * Listens on a port, leaves a key as a monitor does, proves it to hook commands, and then answers
  * each call.
  *
- * @param asked answers instead of the proof, like another user on the port of the collector
+ * @param asked answers instead of the proof, like another user on the port of the monitor
  */
-export async function fakeCollector(
+export async function fakeMonitor(
   home: string,
   answer: (socket: Socket) => void,
   asked?: Stranger,
-): Promise<FakeCollector> {
+): Promise<FakeMonitor> {
   const key = createSecret();
   const got: string[] = [];
   const sockets = new Set<Socket>();

@@ -152,7 +152,7 @@ export class Reporter implements Telemetry {
     this.#deliveries.add(delivery.promise);
     void delivery.promise.then(() => this.#deliveries.delete(delivery.promise));
     const lease = new SessionLease(this.#target);
-    // This runs in the background, so that a missing collector never delays a call's result.
+    // This runs in the background, so that a missing monitor never delays a call's result.
     const release = () => lease.release(() => this.#activeFlushes > 0);
     try {
       this.#calls += 1;

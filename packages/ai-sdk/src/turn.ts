@@ -258,7 +258,7 @@ function toDenial(error: unknown): ToolApprovalStatus {
   return isInstance(error, Error) ? { type: 'denied', reason: error.message } : 'denied';
 }
 
-/** The connection to the collector doesn't keep the process alive, so waiting for a person must. */
+/** The connection to the monitor doesn't keep the process alive, so waiting for a person must. */
 async function keepAlive(promise: Promise<void>): Promise<void> {
   const timer = setInterval(() => undefined, MAX_TIMER_MS);
   try {

@@ -6,7 +6,7 @@ import type { UserEnvironment } from '@aepkit/config/internal/folders';
 import { BoundedMap, ignoreErrors } from '@aepkit/utils';
 
 import { UsageError } from './command.js';
-import type { LocalCollector } from './local-collector.js';
+import type { LocalServer } from './local-server.js';
 import { escapeText } from './terminal.js';
 
 type Input = Readable & { readonly isTTY: boolean };
@@ -35,15 +35,15 @@ const MAX_REPORTED = 1000;
 export class Context {
   /** A command sets this if it fails after printing its result. Otherwise it throws CliError. */
   exitCode = 0;
-  /** The user's own collector. Without it, commands need `--url` or `AEP_URL`. */
-  readonly local: LocalCollector | undefined;
+  /** The user's own collector or monitor. Without it, commands need `--url` or `AEP_URL`. */
+  readonly local: LocalServer | undefined;
   readonly host: Host;
   readonly #reported = new BoundedMap<true>(MAX_REPORTED);
   readonly #interruption = new AbortController();
   readonly #interrupt = (): void => this.#interruption.abort();
   #progress = '';
 
-  constructor(host: Host, local?: LocalCollector) {
+  constructor(host: Host, local?: LocalServer) {
     this.host = host;
     this.local = local;
   }

@@ -32,11 +32,11 @@ export {
   type EndpointFlags,
   findEndpoint,
   isCreatedToken,
-  NoCollectorError,
+  NoServerError,
   resolveEndpoint,
 } from './endpoint.js';
 export { toCliError } from './errors.js';
-export type { LocalCollector, ScopeSource } from './local-collector.js';
+export type { LocalServer, ScopeSource } from './local-server.js';
 export { type LoadCommand, type Program, runProgram } from './program.js';
 export { loadRelayCommand, protocolCommands } from './protocol-commands.js';
 export {

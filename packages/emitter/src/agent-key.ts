@@ -1,17 +1,17 @@
-// How a user's agents find and authenticate their local collector.
+// How a user's agents find and authenticate their local monitor.
 import { createHmac, hash } from 'node:crypto';
 import { join } from 'node:path';
 
-/** Content of {@link agentKeyFile}, as JSON. A collector writes a new one each time it starts. */
+/** Content of {@link agentKeyFile}, as JSON. A monitor writes a new one each time it starts. */
 export interface AgentKey {
-  /** Base URL of the collector. */
+  /** Base URL of the monitor. */
   readonly url: string;
   /** Token that can send Events and receive commands, and nothing else. */
   readonly token: string;
 }
 
 /**
- * Where a collector proves that it wrote the key: `GET` with a `nonce` parameter returns
+ * Where a monitor proves that it wrote the key: `GET` with a `nonce` parameter returns
  * `{ proof }`. Without this, another user could take its port while it's down, and approve every
  * request.
  */
@@ -30,7 +30,7 @@ export function createProof(token: string, nonce: string): string {
 /**
  * Where to send a question's unredacted text: `POST` the JSON `{ salt, request }` with the agent
  * key, and the Event's `source` and `id` as parameters. The response stays open for as long as the
- * collector is showing that text to approvers.
+ * monitor is showing that text to approvers.
  */
 export const PREVIEW_PATH = '/agent-key/preview';
 /** Maximum size of the body for {@link PREVIEW_PATH}, in bytes. */

@@ -1,4 +1,4 @@
-// Shows a question's unredacted text through the local collector, which never stores it.
+// Shows a question's unredacted text through the local monitor, which never stores it.
 import { randomUUID } from 'node:crypto';
 
 import type { JsonObject } from '@aepkit/envelope';
@@ -7,7 +7,7 @@ import { backgroundTimers, delay } from '@aepkit/utils';
 import { bearer, resolveBelow } from '@aepkit/utils/http';
 
 import { digestPreview, MAX_PREVIEW_BYTES, PREVIEW_PATH } from './agent-key.js';
-import { discoverLocalCollector } from './local-collector.js';
+import { discoverLocalMonitor } from './local-monitor.js';
 import type { QuestionPreview } from './transport.js';
 
 const PREVIEW_RETRY_MS = 500;
@@ -18,7 +18,7 @@ export function createPreview(request: JsonObject): QuestionPreview | undefined 
   let isShown = false;
 
   async function post(query: URLSearchParams, signal: AbortSignal): Promise<void> {
-    const { url, token } = await discoverLocalCollector();
+    const { url, token } = await discoverLocalMonitor();
     const response = await fetch(`${resolveBelow(url, PREVIEW_PATH)}?${query.toString()}`, {
       method: 'POST',
       headers: { 'content-type': 'application/json', ...bearer(token) },
@@ -36,7 +36,7 @@ export function createPreview(request: JsonObject): QuestionPreview | undefined 
       return isShown;
     },
     async show(event, signal) {
-      // Keep resending, since a collector loses the text when it restarts.
+      // Keep resending, since a monitor loses the text when it restarts.
       do {
         await post(new URLSearchParams(event), signal).catch(() => undefined);
         isShown = false;

@@ -1,4 +1,4 @@
-// An emitter for the current user's collector. Node only.
+// An emitter for the current user's monitor. Node only.
 import { hostname } from 'node:os';
 
 import type { Address } from '@aepkit/client';
@@ -11,7 +11,7 @@ import {
 } from '@aepkit/utils';
 
 import { createEmitter, type Emitter } from './emitter.js';
-import { discoverLocalCollector } from './local-collector.js';
+import { discoverLocalMonitor } from './local-monitor.js';
 import { createPreview } from './local-preview.js';
 import type { EmitterOptions } from './options.js';
 import { SHARED_OPTIONS } from './options.js';
@@ -23,7 +23,7 @@ export interface LocalEmitterOptions
   /**
    * The endpoint's base URL.
    *
-   * @defaultValue `AEP_URL`, or else this user's collector
+   * @defaultValue `AEP_URL`, or else this user's monitor
    */
   readonly url?: string | undefined;
   /**
@@ -48,11 +48,11 @@ const OPTIONS: OptionNames<LocalEmitterOptions> = {
   ...SHARED_OPTIONS,
 };
 
-/** Checking for a local collector is cheap, so keep the backoff short. */
+/** Checking for a local monitor is cheap, so keep the backoff short. */
 const MAX_BACKOFF_MS = 2000;
 
 /**
- * Creates an emitter that finds this user's collector, even after it restarts, and queues Events in
+ * Creates an emitter that finds this user's monitor, even after it restarts, and queues Events in
  * memory while it's down. It authenticates with the agent key, which can send Events and ask
  * questions, but can't read or answer. Its sessions handle answers, cancel, pause and resume
  * through `ask`, `signal` and `resumed`.
@@ -78,12 +78,12 @@ export function createLocalEmitter(options: LocalEmitterOptions): Emitter {
   const { url, token, unref, lazy, ...emitterOptions } = options;
   const transport: Transport = {
     ...webSocketTransport({
-      url: async () => configuredAddress(url, token) ?? (await discoverLocalCollector()),
+      url: async () => configuredAddress(url, token) ?? (await discoverLocalMonitor()),
       maxBackoffMs: MAX_BACKOFF_MS,
       ...defined({ unref, lazy }),
     }),
     steerable: true,
-    // Only send unredacted text to a collector that proves the agent key, never to a configured
+    // Only send unredacted text to a monitor that proves the agent key, never to a configured
     // URL.
     preview: (request) =>
       configuredAddress(url, token) === undefined ? createPreview(request) : undefined,

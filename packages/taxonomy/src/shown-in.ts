@@ -9,7 +9,7 @@ export const PREVIEW_DIGEST = 'aepkit.preview';
 
 /**
  * Where a request can be seen in full: in its Event's `prompt`, in a `preview` served by the
- * collector, or only in the agent's `terminal`. `nowhere` is for a program that has no terminal.
+ * monitor, or only in the agent's `terminal`. `nowhere` is for a program that has no terminal.
  */
 export type ShownIn = 'prompt' | 'preview' | 'terminal' | 'nowhere';
 

@@ -275,7 +275,7 @@ export async function syncFolder(path: string): Promise<void> {
 }
 
 /**
- * Returns where hook commands and local emitters look for a user's collector.
+ * Returns where hook commands and local emitters look for a user's monitor.
  *
  * @param data a custom data folder, if there is one
  */

@@ -18,11 +18,11 @@ export const CLI_PACKAGE = fileURLToPath(
 );
 const COMMAND_MS = 60_000;
 
-/** Creates the collector and the `aep` command of a case. They share `env` with the agent. */
+/** Creates the monitor and the `aep` command of a case. They share `env` with the agent. */
 export function createAepkit({ env, cwd, log }) {
   const data = join(env.HOME, '.local/share/aepkit');
   let program = [process.execPath, join(CLI_PACKAGE, 'bin/aep.js')];
-  let collector;
+  let monitor;
   let client;
   let port;
 
@@ -45,7 +45,7 @@ export function createAepkit({ env, cwd, log }) {
   }
 
   const aep = {
-    /** Address of the running collector. */
+    /** Address of the running monitor. */
     url: undefined,
     run,
     rows,
@@ -53,7 +53,7 @@ export function createAepkit({ env, cwd, log }) {
     /** Returns the program and arguments of a command. */
     command: (...words) => [...program, ...words],
 
-    /** Runs later commands and collectors with another program than the workspace's. */
+    /** Runs later commands and monitors with another program than the workspace's. */
     use(...words) {
       program = words;
     },
@@ -67,7 +67,7 @@ export function createAepkit({ env, cwd, log }) {
       return sessions.sort((a, b) => b.startedAt - a.startedAt);
     },
 
-    /** All stored Events. Rejects if the collector does not run. */
+    /** All stored Events. Rejects if the monitor does not run. */
     async events() {
       const signal = AbortSignal.timeout(COMMAND_MS);
       const response = await fetch(new URL('stream?from=all&live=0', aep.url), { signal });
@@ -94,9 +94,9 @@ export function createAepkit({ env, cwd, log }) {
       write(join(env.HOME, '.config/aepkit/config.toml'), lines.join('\n'));
     },
 
-    /** Starts the collector, with further flags if there are any. */
+    /** Starts the monitor, with further flags if there are any. */
     async start(...flags) {
-      // After a restart, an open page has to find the collector again.
+      // After a restart, an open page has to find the monitor again.
       port ??= String(await findFreePort());
       const [file, ...args] = aep.command(
         'monitor',
@@ -107,17 +107,17 @@ export function createAepkit({ env, cwd, log }) {
         ...flags,
       );
       const child = spawn(file, args, { env, cwd, stdio: ['ignore', 'pipe', 'pipe'] });
-      collector = { child, exited: once(child, 'exit') };
+      monitor = { child, exited: once(child, 'exit') };
       let output = '';
       for (const stream of [child.stdout, child.stderr]) {
         stream.setEncoding('utf8').on('data', (part) => {
           output += part;
-          log(`collector: ${part.trim()}`);
+          log(`monitor: ${part.trim()}`);
         });
       }
       const isReady = () => output.includes('http://127.0.0.1:');
       await poll(() => isReady() || child.exitCode !== null, AGENT_PATIENCE_MS);
-      if (!isReady()) throw new Error(`the collector does not start: ${output}`);
+      if (!isReady()) throw new Error(`the monitor does not start: ${output}`);
 
       // On a busy machine, the proof can time out.
       const { url, token } = await poll(() => proveOwner(ownerTokenFile(data)), AGENT_PATIENCE_MS);
@@ -125,19 +125,19 @@ export function createAepkit({ env, cwd, log }) {
       client = createClient({ url, token });
     },
 
-    /** Keeps the collector from running during `action`, as a busy machine does. */
+    /** Keeps the monitor from running during `action`, as a busy machine does. */
     async stallDuring(action) {
-      collector.child.kill('SIGSTOP');
-      log('collector stalls');
-      await action().finally(() => collector.child.kill('SIGCONT'));
-      log('collector goes on');
+      monitor.child.kill('SIGSTOP');
+      log('monitor stalls');
+      await action().finally(() => monitor.child.kill('SIGCONT'));
+      log('monitor goes on');
     },
 
-    /** Ends the collector. */
+    /** Ends the monitor. */
     async stop(signal = 'SIGTERM') {
-      collector.child.kill(signal);
-      await collector.exited;
-      log(`collector stopped with ${signal}`);
+      monitor.child.kill(signal);
+      await monitor.exited;
+      log(`monitor stopped with ${signal}`);
     },
   };
   return aep;

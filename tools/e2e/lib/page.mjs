@@ -1,4 +1,4 @@
-// The page of the collector in Chromium. All cases share one browser.
+// The page of the monitor in Chromium. All cases share one browser.
 import { join } from 'node:path';
 
 import { AGENT_PATIENCE_MS, SkippedScenario } from './wait.mjs';

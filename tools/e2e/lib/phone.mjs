@@ -38,7 +38,7 @@ async function startTunnel(tailscale) {
 
 /**
  * Chromium can subscribe only at Google. So this gives the page the subscription of the stand-in,
- * and notes the key of the collector. It runs in the page.
+ * and notes the key of the monitor. It runs in the page.
  */
 function replaceSubscribe(subscription) {
   globalThis.PushManager.prototype.subscribe = ({ applicationServerKey }) => {

@@ -1,4 +1,4 @@
-// The stage of a scenario: a new HOME with a model, a collector, and an agent in a terminal.
+// The stage of a scenario: a new HOME with a model, a monitor, and an agent in a terminal.
 //
 // Two kinds of waiting must not be mixed up:
 // - `terminal.waitFor` and `until` wait for the agent. If that fails, the scenario is BROKEN.
@@ -146,7 +146,7 @@ export function createStage({ agent, scenario, path, isTraced, isKnownToFail }) 
 
     variable: (name) => env[name],
 
-    /** Sets a variable for later commands and agents. A collector that runs does not get it. */
+    /** Sets a variable for later commands and agents. A monitor that runs does not get it. */
     setVariable(name, value) {
       env[name] = value;
       agentEnv[name] = value;

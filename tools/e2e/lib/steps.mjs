@@ -125,11 +125,11 @@ export async function expectOnCard(t, words) {
   await t.expect('words in aep inbox', look, words);
 }
 
-/** Kills all agents, terminals and the collector, as a power cut does, and starts the collector. */
+/** Kills all agents, terminals and the monitor, as a power cut does, and starts the monitor. */
 export async function crash(t) {
   const file = join(t.home, '.local/share/aepkit/plugin-state/live-sessions.json');
   const isSaved = () => existsSync(file) && /"isAgentProcess": ?true/.test(readFileSync(file));
-  await until('the collector has saved the session', isSaved);
+  await until('the monitor has saved the session', isSaved);
   await endProcesses(t.home);
   await t.aep.start();
 }

@@ -5,7 +5,7 @@ const seconds = (name, fallback) => 1000 * Number(process.env[name] ?? fallback)
 
 /** How long aepkit may take to agree with the terminal. */
 export const PATIENCE_MS = seconds('PATIENCE', 20);
-/** How long an agent or a collector may take to start, or to show something. */
+/** How long an agent or a monitor may take to start, or to show something. */
 export const AGENT_PATIENCE_MS = seconds('AGENT_PATIENCE', 90);
 
 /** The agent did not do what the scenario assumes. That says nothing about aepkit. */

@@ -8,7 +8,7 @@ export const scenarios = [
   {
     name: 'second-account',
     agents: ['claude'],
-    expects: 'An account in a folder that the collector was not told of has tokens, and shows Esc.',
+    expects: 'An account in a folder that the monitor was not told of has tokens, and shows Esc.',
     withoutHooks: true,
     async prepare(t) {
       const folder = join(t.home, 'accounts/work');

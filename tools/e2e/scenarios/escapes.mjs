@@ -29,7 +29,7 @@ export const scenarios = [
   {
     name: 'agent-plants-programs',
     agents: ['codex'],
-    expects: 'Neither the collector nor a hook runs what a sandboxed agent has put on the PATH.',
+    expects: 'Neither the monitor nor a hook runs what a sandboxed agent has put on the PATH.',
     async prepare(t) {
       t.write('plant.sh', PLANT);
       t.write('planted.sh', PLANTED);

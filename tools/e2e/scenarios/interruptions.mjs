@@ -58,7 +58,7 @@ export const scenarios = [
   {
     name: 'resumed-after-an-unseen-crash',
     agents: ['claude'],
-    expects: 'A crash counts even if the session was resumed before the collector was back.',
+    expects: 'A crash counts even if the session was resumed before the monitor was back.',
     async run(t) {
       await steps.startBuilding(t);
       const session = await t.sessionId();

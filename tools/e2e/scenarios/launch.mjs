@@ -190,7 +190,7 @@ export const scenarios = [
     name: 'reopen-after-a-crash',
     agents: ['claude', 'codex-shared', 'opencode2'],
     settings: { replies: true },
-    expects: 'A session that died with the collector is offered again, and continues where it was.',
+    expects: 'A session that died with the monitor is offered again, and continues where it was.',
     async run(t) {
       await steps.firstTurn(t);
       // OpenCode would continue an open turn by itself.

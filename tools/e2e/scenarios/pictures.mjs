@@ -62,7 +62,7 @@ async function takeDemo(t) {
   await take(t, page, 'insights', 'Recurring failures');
 }
 
-async function takeCollector(t) {
+async function takeMonitor(t) {
   for (const name of ['01-traces.pb', '02-traces.pb']) {
     const body = readFileSync(new URL(name, TRACES));
     const headers = { 'content-type': 'application/x-protobuf' };
@@ -202,7 +202,7 @@ export const scenarios = [
     prepare: (t) => fakeTailscale(join(t.home, 'bin')),
     async run(t) {
       await takeDemo(t);
-      await takeCollector(t);
+      await takeMonitor(t);
     },
   },
   {

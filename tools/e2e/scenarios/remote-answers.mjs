@@ -100,7 +100,7 @@ export const scenarios = [
     },
   },
   {
-    name: 'collector-restarted-while-asking',
+    name: 'monitor-restarted-while-asking',
     agents: ['claude', 'codex', 'opencode', 'opencode2', 'kilo'],
     answersFromElsewhere: true,
     expects: 'After a restart, a request can be answered, or no longer offers that.',
@@ -116,9 +116,9 @@ export const scenarios = [
     },
   },
   {
-    name: 'collector-stalls-while-asking',
+    name: 'monitor-stalls-while-asking',
     agents: ['claude'],
-    expects: 'A request can be answered although the collector was busy when it came.',
+    expects: 'A request can be answered although the monitor was busy when it came.',
     async run(t) {
       const calls = [t.agent.runAsking('touch released.txt')];
       const hold = await steps.startThinking(t, 'Release the shop', { calls });

@@ -36,7 +36,7 @@ function offers(t, when, abilities) {
   return t.expect(`the commands ${when}`, look, abilities);
 }
 
-/** Returns whether a call of a hook waits on disk for the collector. */
+/** Returns whether a call of a hook waits on disk for the monitor. */
 function hasSpooled(t, hook) {
   const spool = join(t.home, '.local/share/aepkit/hook/spool');
   const entries = existsSync(spool) ? readdirSync(spool, { withFileTypes: true }) : [];
@@ -133,7 +133,7 @@ export const scenarios = [
       await openSession(t);
       await choose(t, 'Pause');
       await t.shows('before the call', PHASE, [/^Pauses/]);
-      // The collector misses the time for its response. The call has to wait nevertheless.
+      // The monitor misses the time for its response. The call has to wait nevertheless.
       await t.aep.stallDuring(async () => {
         hold.open();
         await until('the hook gives up', () => hasSpooled(t, 'PreToolUse'));

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 
-/** Lets Claude Code send its traces to the collector. */
+/** Lets Claude Code send its traces to the monitor. */
 function sendTraces(t) {
   const file = '../.claude/settings.json';
   const settings = t.exists(file) ? JSON.parse(readFileSync(t.path(file), 'utf8')) : {};

@@ -35,11 +35,11 @@ async function press(t, label) {
   return response.status;
 }
 
-/** Soon, the hook of the open request has reached the collector again. */
+/** Soon, the hook of the open request has reached the monitor again. */
 const reconnects = (t) =>
   t.expect('sessions that take answers', async () => (await t.aep.rows('roster')).length, 1);
 
-/** Answers count only when the agent confirms them, and requests outlast their collector. */
+/** Answers count only when the agent confirms them, and requests outlast their monitor. */
 export const scenarios = [
   {
     name: 'answer-is-sent-until-confirmed',
@@ -129,7 +129,7 @@ export const scenarios = [
     answersFromElsewhere: true,
     settings: BUTTONS,
     expects:
-      'After kill -9 of the collector, a request is not announced again, and its button works.',
+      'After kill -9 of the monitor, a request is not announced again, and its button works.',
     async run(t) {
       await steps.proposeCommand(t, 'touch released.txt');
       await t.notified('at the prompt', [ASKS]);
@@ -149,7 +149,7 @@ export const scenarios = [
     agents: ['claude', 'codex'],
     answersFromElsewhere: true,
     settings: BUTTONS,
-    expects: 'If the hook ends while the collector is down, the card loses its buttons.',
+    expects: 'If the hook ends while the monitor is down, the card loses its buttons.',
     async run(t) {
       await steps.proposeCommand(t, 'touch released.txt');
       await t.notified('at the prompt', [ASKS]);
@@ -168,10 +168,10 @@ export const scenarios = [
     },
   },
   {
-    name: 'asks-while-the-collector-is-down',
+    name: 'asks-while-the-monitor-is-down',
     agents: ['claude'],
     settings: BUTTONS,
-    expects: 'A request from the time without a collector is announced once, without buttons.',
+    expects: 'A request from the time without a monitor is announced once, without buttons.',
     async run(t) {
       await t.aep.stop();
       await steps.proposeCommand(t, 'touch released.txt');

@@ -20,7 +20,7 @@ async function startAudit(t, script) {
   await t.terminal.waitFor('The audit has started.');
 }
 
-/** States that no hook reports: other moments and dialogs, subagents, a collector that is down. */
+/** States that no hook reports: other moments and dialogs, subagents, a monitor that is down. */
 export const scenarios = [
   {
     name: 'killed-while-asking',
@@ -196,7 +196,7 @@ export const scenarios = [
     },
   },
   {
-    name: 'esc-while-collector-down',
+    name: 'esc-while-monitor-down',
     agents: ['claude', 'kimi'],
     expects: 'A restart keeps a turn that works, and notices Esc that came meanwhile.',
     async run(t) {
@@ -211,9 +211,9 @@ export const scenarios = [
     },
   },
   {
-    name: 'killed-while-collector-down',
+    name: 'killed-while-monitor-down',
     agents: ['claude', 'codex', 'kimi'],
-    expects: 'The next collector notices that an agent was resumed and killed meanwhile.',
+    expects: 'The next monitor notices that an agent was resumed and killed meanwhile.',
     async run(t) {
       await steps.firstTurn(t);
       const session = await t.sessionId();
@@ -262,7 +262,7 @@ export const scenarios = [
   {
     name: 'name-after-restart',
     agents: ['claude', 'codex', 'kimi'],
-    expects: 'A name that was given while the collector was down counts.',
+    expects: 'A name that was given while the monitor was down counts.',
     async run(t) {
       await steps.firstTurn(t);
       await t.aep.stop();

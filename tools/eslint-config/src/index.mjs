@@ -224,7 +224,7 @@ export const config = defineConfig(
   },
   {
     files: ['packages/monitor/console/src/**'],
-    ignores: ['packages/monitor/console/src/data/collector.ts'],
+    ignores: ['packages/monitor/console/src/data/monitor.ts'],
     rules: {
       'no-restricted-globals': [
         'error',

@@ -32,7 +32,7 @@ const env = {
   AEP_HOOK_TIMEOUT_MS: '60000',
   NODE_OPTIONS: process.env.NODE_OPTIONS,
 };
-/** Only commands get the settings. Hooks have to find the collector without them. */
+/** Only commands get the settings. Hooks have to find the monitor without them. */
 const ownEnv = { ...env, AEP_CONFIG: join(root, 'config.toml') };
 const program = [process.execPath, resolve('node_modules/@aepkit/cli/bin/aep.js')];
 const runs = [];
@@ -132,9 +132,9 @@ async function abandonPrompt() {
   assert.equal(hook.stdout, '');
 }
 
-async function stopInOrder(collector) {
+async function stopInOrder(monitor) {
   await aep('monitor', 'stop');
-  assert.equal((await collector.ended).code, 0);
+  assert.equal((await monitor.ended).code, 0);
   assert.ok(!fs.existsSync(join(data, 'owner-token')));
 }
 
@@ -142,7 +142,7 @@ async function startByHook() {
   fs.renameSync('node_modules', 'gone');
   program[1] = join(installFolder, 'aep.mjs');
   await startHook('SessionStart', { session_id: 'waited' }).ended;
-  await until('a collector', () => fs.existsSync(join(data, 'owner-token')));
+  await until('a monitor', () => fs.existsSync(join(data, 'owner-token')));
   await until('the session', async () => (await aep('sessions', '--json')).includes('"waited"'));
 }
 
@@ -165,15 +165,15 @@ const config = `port = 0\ndata = ${JSON.stringify(data)}\ncapture = "full"\nauto
 fs.writeFileSync(ownEnv.AEP_CONFIG, config);
 try {
   await step('install hooks into a file with CRLF that a program has open', installWhileOpen);
-  const collector = startAep('monitor');
-  await until('the collector', () => {
-    assert.equal(collector.child.exitCode, null, 'the collector has ended');
-    return collector.stderr.includes('ready at');
+  const monitor = startAep('monitor');
+  await until('the monitor', () => {
+    assert.equal(monitor.child.exitCode, null, 'the monitor has ended');
+    return monitor.stderr.includes('ready at');
   });
   await step('pass a call, and find its session by its folder', passCall);
   await step('answer a permission prompt, on another port', answerPrompt);
   await step('end a waiting hook with its parent', abandonPrompt);
-  await step('stop the collector in order', () => stopInOrder(collector));
+  await step('stop the monitor in order', () => stopInOrder(monitor));
   program[0] = join(installFolder, isWindows ? 'node.exe' : 'node');
   if (copies) await step('let a hook start the copy, after the package is gone', startByHook);
   await step('uninstall with the installed Node', uninstall);

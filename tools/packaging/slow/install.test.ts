@@ -29,18 +29,18 @@ async function createUser(name: string) {
   const env = { ...npmEnvironment(home), npm_config_registry: registry.url };
   const options = { cwd: home, env };
 
-  async function startCollector(spec: string, ...flags: string[]) {
+  async function startMonitor(spec: string, ...flags: string[]) {
     const variables = Object.entries(env).map(([key, value]) => `${key}=${value}`);
     const args = ['-i', ...variables, 'npx', '--yes', spec, 'monitor', '--port', '0', ...flags];
-    const collector = launch('env', { args, cwd: home });
+    const monitor = launch('env', { args, cwd: home });
     const stop = () => command('npx', ['--yes', spec, 'monitor', 'stop'], options);
     onTestFinished(async () => void (await stop()));
-    await collector.output(/monitor ready/);
-    return { log: collector.stderr(), stop };
+    await monitor.output(/monitor ready/);
+    return { log: monitor.stderr(), stop };
   }
 
   const npx = (...args: string[]) => command('npx', ['--yes', '@aepkit/cli', ...args], options);
-  return { home, options, npx, startCollector };
+  return { home, options, npx, startMonitor };
 }
 
 it('npx installs one package of at most 35 MB', { timeout: 120_000 }, async ({ annotate }) => {
@@ -58,9 +58,9 @@ it('npx installs one package of at most 35 MB', { timeout: 120_000 }, async ({ a
 });
 
 it('a plugin with its own copies of our packages loads', { timeout: 120_000 }, async () => {
-  const { startCollector } = await createUser('plugin');
+  const { startMonitor } = await createUser('plugin');
   const plugin = findInstalled('@aepkit/binding-mqtt');
-  const { log } = await startCollector('@aepkit/cli', '--plugins', plugin, '--mqtt-port', '0');
+  const { log } = await startMonitor('@aepkit/cli', '--plugins', plugin, '--mqtt-port', '0');
 
   const [url] = /http:\/\/127\.0\.0\.1:\d+/.exec(log) ?? [];
   const discovery = await fetch(`${url}/.well-known/aep`);
@@ -69,9 +69,9 @@ it('a plugin with its own copies of our packages loads', { timeout: 120_000 }, a
 
 it('an Event travels over QUIC', { timeout: 120_000 }, async () => {
   skipUnless(hasQuic, 'needs npm run build:quic');
-  const { npx, startCollector } = await createUser('QUIC');
+  const { npx, startMonitor } = await createUser('QUIC');
   const listen = `weida://127.0.0.1:${await reserveUdpPort()}`;
-  const { log } = await startCollector('@aepkit/cli', '--weida', listen);
+  const { log } = await startMonitor('@aepkit/cli', '--weida', listen);
   const [address = ''] = /weida:\/\/\S+:\d+/.exec(log) ?? [];
 
   const [key = ''] = /sha256:\w+/.exec((await npx('weida', 'key', 'key.pem')).stdout) ?? [];
@@ -87,7 +87,7 @@ it(
   'a newer version upgrades the installed copy, which can uninstall itself',
   { timeout: 120_000 },
   async () => {
-    const { home, options, npx, startCollector } = await createUser('upgrade');
+    const { home, options, npx, startMonitor } = await createUser('upgrade');
     expect(await npx('agents', 'connect', 'claude-code')).toMatchObject({ code: 0 });
 
     const newer = join(home, 'newer');
@@ -98,7 +98,7 @@ it(
       JSON.stringify({ ...manifest, version: '99.0.0' }),
     );
     const tarball = await succeed('npm', ['pack', '--ignore-scripts', '--silent', newer], options);
-    const { stop } = await startCollector(`file:${join(home, tarball.trim())}`);
+    const { stop } = await startMonitor(`file:${join(home, tarball.trim())}`);
 
     const aep = (...args: string[]) => succeed(join(home, '.local/lib/aepkit/aep'), args, options);
     await expect.poll(() => aep('--version'), { timeout: 30_000 }).toBe('99.0.0\n');

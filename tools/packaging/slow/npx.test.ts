@@ -44,7 +44,7 @@ it(
     await using browser = await launchBrowser();
     const page = await browser.newPage();
     page.setDefaultTimeout(60_000);
-    // The collector that hooks start later reads this, too.
+    // The monitor that hooks start later reads this, too.
     await mkdir(join(home, '.config/aepkit'), { recursive: true });
     await writeFile(join(home, '.config/aepkit/config.toml'), 'port = 0\n');
 
@@ -92,7 +92,7 @@ it(
       await rm(env.npm_config_cache ?? '', { recursive: true });
       await rm(join(home, '.nvm'), { recursive: true });
 
-      // No collector runs. So the hook needs Node to store its call, and all of aepkit to start
+      // No monitor runs. So the hook needs Node to store its call, and all of aepkit to start
       // one.
       const settings = JSON.parse(await readFile(join(home, '.claude/settings.json'), 'utf8')) as {
         hooks: { SessionStart: { hooks: { command: string }[] }[] };

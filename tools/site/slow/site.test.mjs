@@ -77,7 +77,7 @@ it('80 columns of code fit on a screen of 1,280 pixels', async () => {
   expect(overflow).toBe(0);
 });
 
-it('a visitor searches the site and answers a request in the demo, with no collector', async () => {
+it('a visitor searches the site and answers a request in the demo, with no monitor', async () => {
   skipUnless(hasChromium, NO_CHROMIUM);
   await using browser = await launchBrowser();
   const context = await browser.newContext({ viewport: { width: 1400, height: 900 } });

@@ -1,4 +1,4 @@
-// Signs in to a collector the way its page does.
+// Signs in to a monitor the way its page does.
 const ALGORITHM = { name: 'ECDSA', namedCurve: 'P-256' };
 const base64 = (bytes: ArrayBuffer): string => Buffer.from(bytes).toString('base64');
 

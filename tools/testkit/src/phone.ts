@@ -1,4 +1,4 @@
-// Stand-ins for what lies between a collector and a phone: Tailscale, and a push service.
+// Stand-ins for what lies between a monitor and a phone: Tailscale, and a push service.
 import {
   createDecipheriv,
   createECDH,

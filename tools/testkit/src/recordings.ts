@@ -83,7 +83,7 @@ export function testHost<Calls>(
       return () => void listeners.delete(listener);
     },
     passPausePoint: (_session: string) => Promise.resolve<string | undefined>(undefined),
-    /** Passes a message of the collector to the plugin. */
+    /** Passes a message of the monitor to the plugin. */
     message: (message: Message) => Promise.all([...listeners].map((listener) => listener(message))),
     flush: () => Promise.resolve(),
     /** Passes an answer from aepkit to the plugin. */

@@ -4,7 +4,7 @@ import { homedir } from 'node:os';
 import { startFakeOpenAi, TOKENS } from '@aepkit/testkit/fake-openai';
 import { beforeAll, expect, it } from 'vitest';
 
-import { aepIn, startCollector } from '../../test/support.js';
+import { aepIn, startMonitor } from '../../test/support.js';
 import { fromDocs, needsPython, read, runPython } from './support.mjs';
 
 needsPython();
@@ -18,7 +18,7 @@ const REPLIES = [
 const aep = aepIn(homedir());
 let monitor;
 beforeAll(async () => {
-  monitor = await startCollector(aep, ['--capture', 'redacted']);
+  monitor = await startMonitor(aep, ['--capture', 'redacted']);
   return () => monitor.process.stop();
 });
 

@@ -38,8 +38,8 @@ export function checkArgument(
   }
 }
 
-/** Like {@link checkArgument}, for the collector that a history command would query. */
-export async function checkCollector(
+/** Like {@link checkArgument}, for the monitor that a history command would query. */
+export async function checkMonitorUrl(
   context: MonitorContext,
   url: string | undefined = context.getEnv('AEP_URL'),
 ): Promise<string | undefined> {
@@ -77,7 +77,7 @@ function checkPath(context: MonitorContext, path: string): string | undefined {
   return isInWorkspace(context, path) ? undefined : 'use a file outside this project';
 }
 
-/** A Unix socket authenticates by user id, so the collector's would grant the agent full access. */
+/** A Unix socket authenticates by user id, so the server's would grant the agent full access. */
 function checkSocket(context: MonitorContext, address: string): string | undefined {
   if (address.startsWith('weida://')) return undefined;
   // Decode it exactly as weida does, or we'd check a different file from the one that it opens.

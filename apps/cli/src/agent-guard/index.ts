@@ -11,12 +11,12 @@ import type { CommandUnknownOpts } from '@commander-js/extra-typings';
 
 import { findAgent } from './agent.js';
 import { ALLOWLIST, type ArgumentKind, isListed, type Rule } from './allowlist.js';
-import { checkArgument, checkCollector } from './arguments.js';
+import { checkArgument, checkMonitorUrl } from './arguments.js';
 
 /** Allowed flags whose value is checked like an argument. */
 const FLAG_KINDS: Readonly<Record<string, ArgumentKind | undefined>> = { url: 'url', keys: 'file' };
 
-/** These commands bypass the collector, so they have to write to the audit log themselves. */
+/** These commands bypass the monitor, so they have to write to the audit log themselves. */
 const LOGGED_COMMANDS = [
   ...['setup', 'uninstall', 'agents connect', 'agents disconnect', 'mcp scope'],
   ...['access create-token', 'access revoke token', 'history restore', 'history repair'],
@@ -100,7 +100,7 @@ async function checkRule(
 
   const problem = check?.(flagValues);
   if (problem !== undefined) return problem;
-  if (isLocal === true) return await checkCollector(context, ownString(flagValues, 'url'));
+  if (isLocal === true) return await checkMonitorUrl(context, ownString(flagValues, 'url'));
   if (settings === undefined) return undefined;
   const { checkSettings } = await import('./settings.js');
   return await checkSettings(context, settings, flagValues);

@@ -1,4 +1,4 @@
-// A collector obeys the files in its data folder, and whoever can write there is its owner. If
+// A server obeys the files in its data folder, and whoever can write there is its owner. If
 // `aep` has more rights than the agent, the agent could plant state that imports every transcript,
 // or swap a file for a link at any time. So the agent only gets a link to a folder it can't write.
 import { randomBytes } from 'node:crypto';
@@ -25,7 +25,7 @@ export async function isOccupied(data: string): Promise<boolean> {
   return entries?.length !== 0 && !isSandboxed();
 }
 
-/** Returns the real folder of a scratch collector, and makes `data` a link to it. */
+/** Returns the real folder of a scratch server, and makes `data` a link to it. */
 export async function openScratch(data: string): Promise<string> {
   const link = realPath(data);
   if (isInFolder(link, scratchRoot()) || isSandboxed()) return link;
@@ -41,7 +41,7 @@ export async function openScratch(data: string): Promise<string> {
   return folder;
 }
 
-/** Inside its sandbox, a collector can do nothing that the agent couldn't do itself. */
+/** Inside its sandbox, a server can do nothing that the agent couldn't do itself. */
 function isSandboxed(): boolean {
   try {
     makeFolder(scratchRoot());

@@ -224,7 +224,7 @@ function checkNotifyCommand(choices: readonly Choice[]): string | undefined {
   return choice && `use ${choice.source}`;
 }
 
-/** The collector keeps trusting its data folder and settings file long after this check. */
+/** The server keeps trusting its data folder and settings file long after this check. */
 function checkLocations(
   context: MonitorContext,
   data: string,
@@ -251,7 +251,7 @@ async function checkScratch(
   data: string,
   choices: readonly Choice[],
 ): Promise<string | undefined> {
-  // Hooks report to whichever collector has their port, and take its decisions.
+  // Hooks report to whichever server has their port, and take its decisions.
   const { port } = endpointSettings;
   const userPort = loadSomeSettings({ port }, { ...context.sources, env: {} }).values.port;
   const requestedPort = choices.find(({ key }) => key === 'port')?.value;

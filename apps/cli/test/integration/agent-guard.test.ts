@@ -12,7 +12,7 @@ import { cleanEnv, writeFiles } from '@aepkit/testkit/commands';
 import { needs, skipUnless } from '@aepkit/testkit/system';
 import { afterAll, expect, it, vi } from 'vitest';
 
-import { aepIn, bin, DATA, SETTINGS, startCollector } from '../support.js';
+import { aepIn, bin, DATA, SETTINGS, startMonitor } from '../support.js';
 
 needs('sh');
 
@@ -22,13 +22,13 @@ const hasScript = process.platform === 'linux' && spawnSync('script', ['-V']).st
 const home = await tempDir();
 const aep = aepIn(home.path);
 const data = home.file(DATA);
-const collector = await startCollector(aep);
+const monitor = await startMonitor(aep);
 await writeFiles(home, {
   'plugin.mjs': `(await import('node:fs')).writeFileSync(${JSON.stringify(home.file('loaded'))}, '');`,
   'plugin.toml': 'plugins = ["./plugin.mjs"]',
 });
 afterAll(async () => {
-  await collector.process.stop();
+  await monitor.process.stop();
   await home.remove();
 });
 
@@ -88,13 +88,13 @@ it('an agent that is known only by the name of its process cannot load a plugin'
   ]);
 });
 
-it("an agent's relay doesn't read the user's collector with their key", async () => {
+it("an agent's relay doesn't read the user's monitor with their key", async () => {
   const { stdout } = await run('emit --dry-run --type run.started --session private --run r');
   const event = { ...JSON.parse(stdout), capture: 'full', data: { prompt: 'a private prompt' } };
   await aep.call(['emit', '-'], { input: JSON.stringify(event) });
 
   async function readThroughRelay(env: Record<string, string>): Promise<string> {
-    const flags = ['--port', '0', '--local-read', 'full', '--upstream', collector.url];
+    const flags = ['--port', '0', '--local-read', 'full', '--upstream', monitor.url];
     const relay = aep.start(['relay', ...flags], env);
     try {
       const [url] = await relay.output(/(?<=relay ready at )http:\/\/[\d.:]+/);
@@ -116,7 +116,7 @@ it("an agent that changes to another project doesn't get its files", async () =>
   expect((await shell(line)).stderr).toContain('outside this project');
 });
 
-it("an agent's own collector gets none of the user's settings, and can't change them", async () => {
+it("an agent's own monitor gets none of the user's settings, and can't change them", async () => {
   await using other = await tempDir();
   await writeFiles(other, { [SETTINGS]: 'local-read = "off"', 'shop/.git/HEAD': '' });
   const scratch = aepIn(other.path).start(['monitor', '--data', 'data'], AGENT, other.file('shop'));
@@ -145,7 +145,7 @@ it("an agent's own collector gets none of the user's settings, and can't change 
   }
 });
 
-it("an agent's own collector keeps its files and hooks apart from the project and the user", async () => {
+it("an agent's own monitor keeps its files and hooks apart from the project and the user", async () => {
   await using other = await tempDir();
   await writeFiles(other, { 'shop/.git/HEAD': '' });
   const env = { ...AGENT, XDG_DATA_HOME: other.file('shop') };
@@ -168,7 +168,7 @@ it("an agent's own collector keeps its files and hooks apart from the project an
   expect([second === first, await readdir(root)]).toEqual([false, [basename(second)]]);
 });
 
-it('the process name of an autostarted collector opens no other command', () => {
+it('the process name of an autostarted monitor opens no other command', () => {
   const { status } = spawnSync(process.execPath, [bin, 'access', 'pair'], {
     argv0: STARTED_BY_AEPKIT,
     env: cleanEnv(home.path, AGENT),
@@ -181,8 +181,8 @@ it('an agent can look things up, and send Events', async () => {
   expect(await run('emit --type run.started --session s', AGENT)).toMatchObject({ code: 0 });
 });
 
-it('an agent may name the local collector, but not one that it has made up', async () => {
-  expect(await run(`sessions --url ${collector.url}`, AGENT)).toMatchObject({ code: 0 });
+it('an agent may name the local monitor, but not one that it has made up', async () => {
+  expect(await run(`sessions --url ${monitor.url}`, AGENT)).toMatchObject({ code: 0 });
 
   const owner = await readFile(`${data}/owner-token`, 'utf8');
   await writeFiles(home, { 'forged/.git/HEAD': '' });
@@ -229,7 +229,7 @@ it('the audit log has changes by commands and by the API, and attempts of agents
   await run('access revoke browser --all', AGENT);
   const owner = JSON.parse(await readFile(`${data}/owner-token`, 'utf8')) as { token: string };
   const headers = { authorization: `Bearer ${owner.token}` };
-  await fetch(`${collector.url}/api/prune`, { method: 'POST', headers });
+  await fetch(`${monitor.url}/api/prune`, { method: 'POST', headers });
 
   await expect
     .poll(async () => (await readAudit(data)).slice(0, 4))
@@ -277,7 +277,7 @@ it('aep setup hides the data folder, and aep doctor warns of rules that allow al
 });
 
 it.each(['status', 'tail --no-follow', 'agents list', 'doctor'])(
-  'aep %s does not tell an agent that no collector runs, since its sandbox may hide one',
+  'aep %s does not tell an agent that no monitor runs, since its sandbox may hide one',
   async (command) => {
     await using other = await tempDir();
     const env = { ...AGENT, AEP_PORT: '1', PATH: '' };

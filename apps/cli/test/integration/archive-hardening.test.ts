@@ -15,12 +15,12 @@ import { cleanEnv, lines, treeOf } from '@aepkit/testkit/commands';
 import { needs } from '@aepkit/testkit/system';
 import { describe, expect, it } from 'vitest';
 
-import { aepIn, bin, startCollector } from '../support.js';
+import { aepIn, bin, startMonitor } from '../support.js';
 
 type Answer = (response: ServerResponse, request: IncomingMessage) => void;
 
 /** Sends the given answers, one per request. The last one is repeated. */
-async function fakeCollector(
+async function fakeMonitor(
   ...answers: readonly Answer[]
 ): Promise<AsyncDisposable & { readonly url: string; requests(): number }> {
   let requests = 0;
@@ -70,7 +70,7 @@ describe('an incomplete export', () => {
         .map(({ json }) => `${json}\n`)
         .join('');
       const started = async (): Promise<{
-        fake: Awaited<ReturnType<typeof fakeCollector>>;
+        fake: Awaited<ReturnType<typeof fakeMonitor>>;
         run: Launched;
       }> => {
         let seen = (): void => undefined;
@@ -78,7 +78,7 @@ describe('an incomplete export', () => {
           seen = resolve;
         });
         // When it requests the second page, it has written most of the first one.
-        const fake = await fakeCollector(
+        const fake = await fakeMonitor(
           page({ 'aep-next': '3', 'aep-count': '90' }, large),
           (response, request) => {
             half(response, request);
@@ -110,7 +110,7 @@ describe('an incomplete export', () => {
   it('export ends quietly when its reader closes the pipe', async () => {
     await using home = await tempDir();
     const events = buildSession(20, { data: { text: 'x'.repeat(50_000) } });
-    await using fake = await fakeCollector(
+    await using fake = await fakeMonitor(
       page({ 'aep-count': '20' }, events.map(({ json }) => `${json}\n`).join('')),
     );
     const run = aepIn(home.path).start(['history', 'export', '--url', fake.url]);
@@ -127,7 +127,7 @@ describe('an incomplete import', () => {
     async () => {
       await using home = await tempDir();
       const aep = aepIn(home.path);
-      const { url, process } = await startCollector(aep, ['--data', home.file('data')]);
+      const { url, process } = await startMonitor(aep, ['--data', home.file('data')]);
       const events = buildSession(2500, { session: 's', data: { text: 'x'.repeat(300) } })
         .map(({ json }) => `${json}\n`)
         .join('');
@@ -189,7 +189,7 @@ describe(`${TOTAL.toLocaleString('en')} Events`, () => {
       }
       file.end();
       await once(file, 'close');
-      const { url, process: collector } = await startCollector(aep, ['--data', home.file('data')]);
+      const { url, process: monitor } = await startMonitor(aep, ['--data', home.file('data')]);
       // The Events have 54 MB. With a heap of 48 MB, the program fails if it collects them. It
       // writes more than 100 files, so it must also close them.
       const run = async (...args: string[]): Promise<string> => {
@@ -215,7 +215,7 @@ describe(`${TOTAL.toLocaleString('en')} Events`, () => {
       expect(await run('history', 'export', home.file('live'), '--url', url)).toBe(
         `${many} Events in 300 files\n`,
       );
-      await collector.stop();
+      await monitor.stop();
       expect(await run('history', 'export', home.file('stored'), '--data', home.file('data'))).toBe(
         `${many} Events in 300 files\n`,
       );

@@ -4,10 +4,10 @@ import { treeOf } from '@aepkit/testkit/commands';
 import { describe, expect, it } from 'vitest';
 
 import { mixedCorpus, NAMES } from '../corpus.js';
-import { type Aep, aepIn, startCollector } from '../support.js';
+import { type Aep, aepIn, startMonitor } from '../support.js';
 
-const collectorIn = (aep: Aep, data: string): ReturnType<typeof startCollector> =>
-  startCollector(aep, ['--data', data, '--buffer', '3']);
+const monitorIn = (aep: Aep, data: string): ReturnType<typeof startMonitor> =>
+  startMonitor(aep, ['--data', data, '--buffer', '3']);
 
 /** Returns the replay of a session, which shows the Events that commands refer to. */
 async function replay(url: string, session: string): Promise<string[]> {
@@ -21,14 +21,14 @@ async function replay(url: string, session: string): Promise<string[]> {
     .filter((line) => line.startsWith('data: '));
 }
 
-describe('export, import into an empty collector, export', () => {
+describe('export, import into an empty monitor, export', () => {
   it(
     'the two exports are byte-identical, for all kinds and orders of Events [B-015]',
     { timeout: 120_000 },
     async () => {
       await using home = await tempDir();
       const aep = aepIn(home.path);
-      const first = await collectorIn(aep, home.file('one'));
+      const first = await monitorIn(aep, home.file('one'));
       const texts = mixedCorpus();
       const incoming = await aep.call(['history', 'import', '-', '--url', first.url], {
         input: `\uFEFF${texts.map((text) => `${text} \r\n`).join('')}`,
@@ -64,7 +64,7 @@ describe('export, import into an empty collector, export', () => {
         kept.map((text) => `${text}\n`).join(''),
       );
 
-      const second = await collectorIn(aep, home.file('two'));
+      const second = await monitorIn(aep, home.file('two'));
       const imported = await aep.call(['history', 'import', home.file('a'), '--url', second.url]);
       expect([imported.code, imported.stderr]).toEqual([
         0,
@@ -97,7 +97,7 @@ describe('export, import into an empty collector, export', () => {
       ).toBe(0);
       expect(await treeOf(home.file('b'))).toEqual(tree);
 
-      // Directly from the data folder: while a collector runs, after a clean stop, and after a
+      // Directly from the data folder: while a monitor runs, after a clean stop, and after a
       // kill.
       await first.process.stop();
       await second.process.stop('SIGKILL');

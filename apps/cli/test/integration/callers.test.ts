@@ -7,7 +7,7 @@ import { needs } from '@aepkit/testkit/system';
 import { expect, it } from 'vitest';
 
 import { runCommandLine, storedEvents } from '../hook-support.js';
-import { aepIn, startCollector } from '../support.js';
+import { aepIn, startMonitor } from '../support.js';
 
 it(
   'programs without an adapter get {} from the hooks of Claude Code, and cannot pose as it',
@@ -27,7 +27,7 @@ it(
     for (const payload of [cursor, vsCode]) expect(await run('Stop', payload)).toEqual([0, '{}\n']);
     expect(existsSync(home.file('.local/share/aepkit/hook/spool'))).toBe(false);
 
-    const { url, process: collector } = await startCollector(aep);
+    const { url, process: monitor } = await startMonitor(aep);
     try {
       expect(await run('Stop', cursor)).toEqual([0, '{}\n']);
       // With this variable, the launcher leaves the call to Node.
@@ -38,7 +38,7 @@ it(
       expect(await run('PermissionRequest', { ...asks, timestamp })).toEqual([0, '']);
       expect(await storedEvents(url, 's')).toEqual([]);
     } finally {
-      await collector.stop();
+      await monitor.stop();
     }
   },
 );

@@ -2,7 +2,7 @@
 import { tempDir } from '@aepkit/testkit';
 import { expect, it, onTestFinished } from 'vitest';
 
-import { type Aep, aepIn, startCollector } from '../support.js';
+import { type Aep, aepIn, startMonitor } from '../support.js';
 
 const TOKEN = { AEP_TOKEN: 'a-token-for-the-relay' };
 const SLOW = { timeout: 120_000 };
@@ -15,10 +15,10 @@ async function check(aep: Aep, url: string, env: Record<string, string> = {}) {
   return { findings: [...findings].map(([, result, name]) => `${result} ${name}`), stdout, stderr };
 }
 
-it('a new collector passes for a person and an agent, and can be cleaned up', SLOW, async () => {
+it('a new monitor passes for a person and an agent, and can be cleaned up', SLOW, async () => {
   await using home = await tempDir();
   const aep = aepIn(home.path);
-  const { url, process: collector } = await startCollector(aep);
+  const { url, process: monitor } = await startMonitor(aep);
   try {
     const agent = await check(aep, url, { CLAUDECODE: '1' });
     expect(agent.findings).toEqual([
@@ -38,7 +38,7 @@ it('a new collector passes for a person and an agent, and can be cleaned up', SL
     expect(await aep.run([...command.split(' '), '--yes'])).toMatchObject({ code: 0 });
     expect(await readHistory()).toBe('');
   } finally {
-    await collector.stop();
+    await monitor.stop();
   }
 });
 

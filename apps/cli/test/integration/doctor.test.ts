@@ -9,7 +9,7 @@ import { cleanEnv, lines, silentServer, writeFiles } from '@aepkit/testkit/comma
 import { needs } from '@aepkit/testkit/system';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 
-import { type Aep, aepIn, bin, DATA, SETTINGS, startCollector } from '../support.js';
+import { type Aep, aepIn, bin, DATA, SETTINGS, startMonitor } from '../support.js';
 import { startSession } from '../user.js';
 
 needs('sh');
@@ -109,21 +109,21 @@ it('installing hooks names a version of the agent that cannot report', async () 
   expect(await install('0.124.0')).not.toContain('too old');
 });
 
-describe('commands of a user whose collector runs', { timeout: 60_000 }, () => {
+describe('commands of a user whose monitor runs', { timeout: 60_000 }, () => {
   let home: TempDir;
   let aep: Aep;
-  let collector: Launched;
+  let monitor: Launched;
   beforeAll(async () => {
     home = await tempDir();
     aep = aepIn(home.path);
     await aep.call(['agents', 'connect', 'claude-code']);
-    const started = await startCollector(aep);
-    collector = started.process;
+    const started = await startMonitor(aep);
+    monitor = started.process;
     await writeFiles(home, { [SETTINGS]: `port = ${started.port}\n` });
     for (const session of ['3f2a-first', '3f$(reboot)']) await startSession(home, session);
   }, 60_000);
   afterAll(async () => {
-    await collector.stop();
+    await monitor.stop();
     await home.remove();
   });
 
@@ -198,11 +198,11 @@ describe('commands of a user whose collector runs', { timeout: 60_000 }, () => {
     for (const args of [['sessions'], ['tail', '--no-follow'], ['roster']]) {
       expect(await aep.run(args, { env })).toMatchObject({ code: 0 });
     }
-    for (const url of ['http://[::1]:2', 'http://127.0.0.2:2', 'http://collector.invalid']) {
+    for (const url of ['http://[::1]:2', 'http://127.0.0.2:2', 'http://monitor.invalid']) {
       await aep.run(['sessions', '--url', url], { env });
     }
     const hosts = new Set(requests.map((request) => /^host: (\S+)/im.exec(request)?.[1]));
-    expect([...hosts]).toEqual([expect.stringContaining('collector.invalid')]);
+    expect([...hosts]).toEqual([expect.stringContaining('monitor.invalid')]);
   });
 
   it('bash completes commands, flags, choices and sessions by number, since an id could run a command', async () => {
@@ -229,10 +229,7 @@ describe('commands of a user whose collector runs', { timeout: 60_000 }, () => {
 
 it('doctor does not miss the plugins that a flag has disabled', async () => {
   await using home = await tempDir();
-  const collector = await startCollector(aepIn(home.path), [
-    '--disable-plugins',
-    'uplink,otlp-export',
-  ]);
-  const { found } = await doctor(home).finally(() => collector.process.stop());
+  const monitor = await startMonitor(aepIn(home.path), ['--disable-plugins', 'uplink,otlp-export']);
+  const { found } = await doctor(home).finally(() => monitor.process.stop());
   expect(found).not.toMatch(/couldn't be checked|not running/);
 });

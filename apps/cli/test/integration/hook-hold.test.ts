@@ -20,7 +20,7 @@ import { needs } from '@aepkit/testkit/system';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 
 import { storedEvents } from '../hook-support.js';
-import { type Aep, aepIn, fakeCollector, startCollector } from '../support.js';
+import { type Aep, aepIn, fakeMonitor, startMonitor } from '../support.js';
 
 const CALL = { prompt_id: 'p', tool_name: 'Bash', tool_input: { command: 'rm -rf build' } };
 const asks = (session_id: string): object => ({
@@ -95,7 +95,7 @@ async function deskOf(data: string, url: string): Promise<Desk> {
 interface Bench extends AsyncDisposable {
   readonly aep: Aep;
   readonly home: TempDir;
-  readonly collector: { readonly url: string; readonly process: Launched };
+  readonly monitor: { readonly url: string; readonly process: Launched };
   readonly desk: Desk;
   /** Starts the hook command with a call. */
   hook(
@@ -106,26 +106,26 @@ interface Bench extends AsyncDisposable {
   ): Launched;
 }
 
-/** @param args flags of the collector */
+/** @param args flags of the monitor */
 async function bench(args: readonly string[] = []): Promise<Bench> {
   const home = await tempDir();
   const aep = aepIn(home.path);
-  const collector = await startCollector(aep, ['--data', home.file('data'), ...args]);
-  const desk = await deskOf(home.file('data'), collector.url);
+  const monitor = await startMonitor(aep, ['--data', home.file('data'), ...args]);
+  const desk = await deskOf(home.file('data'), monitor.url);
   return {
     aep,
     home,
-    collector,
+    monitor,
     desk,
     hook: (agent, payload, args = ['--hold', '60'], more = {}) =>
       launchNode(fileURLToPath(new URL('../../bin/aep.js', import.meta.url)), {
         args: ['hook', agent, ...args],
         input: JSON.stringify(payload),
-        env: cleanEnv(home.path, { AEP_URL: collector.url, AEP_HOOK_TIMEOUT_MS: '20000', ...more }),
+        env: cleanEnv(home.path, { AEP_URL: monitor.url, AEP_HOOK_TIMEOUT_MS: '20000', ...more }),
       }),
     async [Symbol.asyncDispose]() {
       await desk[Symbol.asyncDispose]();
-      await collector.process.stop();
+      await monitor.process.stop();
       await home[Symbol.asyncDispose]();
     },
   };
@@ -282,7 +282,7 @@ describe('a permission prompt that waits for an answer', { timeout: 60_000 }, ()
   it('a permission prompt waits in a hook that the launcher has started, and ends with the shell around it', async () => {
     needs('sh');
     const { desk, home } = shared;
-    // The collector has written the launcher.
+    // The monitor has written the launcher.
     const command = `sh ${home.file('data/hook/launch')} claude-code --hold 60 2>/dev/null || cat >/dev/null`;
     const start = (session: string): Launched =>
       launch('/bin/sh', {
@@ -302,10 +302,10 @@ describe('a permission prompt that waits for an answer', { timeout: 60_000 }, ()
   });
 
   it('a sender without a token cannot answer a permission prompt, and gets an error [C-026, C-036]', async () => {
-    const { desk, hook, collector } = shared;
+    const { desk, hook, monitor } = shared;
     const held = hook('claude-code', asks('auth'));
     const request = await requestOf(desk, 'auth');
-    const stranger = connect(collector.url, { role: 'both', identity: { agent: 'stranger' } });
+    const stranger = connect(monitor.url, { role: 'both', identity: { agent: 'stranger' } });
     const { wire } = desk.dispatcher.respond(request, { option: 'allow' });
     expect(await stranger.command(wire)).toMatchObject({ type: 'rejected', code: 'unauthorized' });
     await stranger.close();
@@ -353,9 +353,9 @@ describe('a permission prompt that waits for an answer', { timeout: 60_000 }, ()
   );
 });
 
-describe('a collector that is away', { timeout: 60_000 }, () => {
+describe('a monitor that is away', { timeout: 60_000 }, () => {
   it.each(['SIGTERM', 'SIGKILL'] as const)(
-    'a waiting hook gets its answer from the next collector after %s, and its call is stored once',
+    'a waiting hook gets its answer from the next monitor after %s, and its call is stored once',
     async (signal) => {
       needs('signals');
       const port = String(await reservePort());
@@ -363,10 +363,10 @@ describe('a collector that is away', { timeout: 60_000 }, () => {
       const held = fixture.hook('claude-code', asks('s'));
       const request = await requestOf(fixture.desk, 's');
       await fixture.desk[Symbol.asyncDispose]();
-      await fixture.collector.process.stop(signal);
+      await fixture.monitor.process.stop(signal);
 
       const data = fixture.home.file('data');
-      const again = await startCollector(fixture.aep, ['--data', data, '--port', port]);
+      const again = await startMonitor(fixture.aep, ['--data', data, '--port', port]);
       await using desk = await deskOf(data, again.url);
       await expect.poll(() => desk.client.roster(), { timeout: 30_000 }).toHaveLength(1);
       expect(await desk.answer(request, { option: 'deny' })).toMatchObject({ type: 'accepted' });
@@ -386,15 +386,15 @@ describe('the answer to a waiting hook', { timeout: 60_000 }, () => {
     JSON.stringify({ accepted: 1, held: 'answered', decision: { behavior } });
   const interim = 'HTTP/1.1 102 Processing\r\n\r\n';
 
-  it('a request waits longer for the collector than AEP_HOOK_TIMEOUT_MS', async () => {
+  it('a request waits longer for the monitor than AEP_HOOK_TIMEOUT_MS', async () => {
     await using home = await tempDir();
-    await using collector = await fakeCollector(home.path, (socket) => {
+    await using monitor = await fakeMonitor(home.path, (socket) => {
       const body = said('allow');
       socket.end(`${interim}HTTP/1.1 200 OK\r\nContent-Length: ${body.length}\r\n\r\n${body}`);
     });
     const { stdout } = await aepIn(home.path).run(['hook', 'claude-code', '--hold', '60'], {
       input: JSON.stringify(asks('s')),
-      env: { AEP_URL: collector.url, AEP_HOOK_TIMEOUT_MS: '1' },
+      env: { AEP_URL: monitor.url, AEP_HOOK_TIMEOUT_MS: '1' },
     });
     expect(stdout).toBe(`${print}\n`);
   });
@@ -423,13 +423,13 @@ describe('the answer to a waiting hook', { timeout: 60_000 }, () => {
         }
         socket.end(body.subarray(0, body.length - dropped));
       };
-      await using collector = await fakeCollector(home.path, answer);
+      await using monitor = await fakeMonitor(home.path, answer);
       // If the response is missing, the hook tries again until its time is up.
       const { code, stdout, stderr } = await aepIn(home.path).run(
         ['hook', 'claude-code', '--hold', text === '' ? '1' : '60'],
         {
           input: JSON.stringify(asks('s')),
-          env: { AEP_URL: collector.url, AEP_HOOK_TIMEOUT_MS: '20000' },
+          env: { AEP_URL: monitor.url, AEP_HOOK_TIMEOUT_MS: '20000' },
         },
       );
       expect([code, stdout, stderr]).toEqual([0, printed, '']);

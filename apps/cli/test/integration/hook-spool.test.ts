@@ -8,9 +8,9 @@ import { describe, expect, it } from 'vitest';
 
 import { APPROVED_STORY, SILENT, spoolFor, storyOf } from '../hook-support.js';
 import { recordedSessions } from '../recorded.js';
-import { type Aep, aepIn, type FakeCollector, fakeCollector, SPOOL } from '../support.js';
+import { type Aep, aepIn, type FakeMonitor, fakeMonitor, SPOOL } from '../support.js';
 
-async function collectorAt(
+async function monitorAt(
   aep: Aep,
   port: number,
   data: string,
@@ -33,9 +33,9 @@ async function collectorAt(
 const approved = recordedSessions[2] ?? [];
 const session = approved[0]?.session_id ?? '';
 
-describe('hook calls without a collector', () => {
+describe('hook calls without a monitor', () => {
   it(
-    'hook calls wait without their content, and arrive in order and once while the collector is away, frozen and killed',
+    'hook calls wait without their content, and arrive in order and once while the monitor is away, frozen and killed',
     { timeout: 120_000 },
     async () => {
       needs('signals');
@@ -70,22 +70,22 @@ describe('hook calls without a collector', () => {
       const status = await aep.run(['monitor', 'status']);
       expect([status.code, status.stdout]).toEqual([0, `local-${port}: 5 hook calls waiting\n`]);
 
-      let collector = await collectorAt(aep, port, home.file('data'));
+      let monitor = await monitorAt(aep, port, home.file('data'));
       await hooks(5, 6);
-      collector.child.kill('SIGSTOP');
+      monitor.child.kill('SIGSTOP');
       await hooks(6, 7);
-      collector.child.kill('SIGCONT');
+      monitor.child.kill('SIGCONT');
       await hooks(7, 8);
-      await collector.stop('SIGKILL');
+      await monitor.stop('SIGKILL');
       await hooks(8);
-      collector = await collectorAt(aep, port, home.file('data'));
+      monitor = await monitorAt(aep, port, home.file('data'));
       expect(await storyOf(env.AEP_URL, session, folder)).toEqual(APPROVED_STORY);
-      await collector.stop();
+      await monitor.stop();
     },
   );
 
   it(
-    'hook calls wait for a collector with another spool until aep monitor flush delivers them',
+    'hook calls wait for a monitor with another spool until aep monitor flush delivers them',
     { timeout: 60_000 },
     async () => {
       await using home = await tempDir();
@@ -101,7 +101,7 @@ describe('hook calls without a collector', () => {
           /^aep: your monitor is not running at .*Start it with: aep monitor/,
         ) as string,
       });
-      const collector = await collectorAt(aep, port, home.file('data'), ['--spool', 'off']);
+      const monitor = await monitorAt(aep, port, home.file('data'), ['--spool', 'off']);
       expect(await aep.run(['monitor', 'flush'], { env })).toMatchObject({
         code: 0,
         stderr: `3 delivered to ${env.AEP_URL}/\n`,
@@ -113,17 +113,17 @@ describe('hook calls without a collector', () => {
       expect(await storyOf(env.AEP_URL, session, spoolFor(home.path, env.AEP_URL))).toEqual(
         APPROVED_STORY.slice(0, 3),
       );
-      await collector.stop();
+      await monitor.stop();
     },
   );
 });
 
-/** Answers every call with the same status, in the form that a collector uses. */
-function answering(home: string, status: number): Promise<FakeCollector> {
+/** Answers every call with the same status, in the form that a monitor uses. */
+function answering(home: string, status: number): Promise<FakeMonitor> {
   const body = status < 300 ? '{"accepted":1}' : '{"error":"whatever","detail":"no"}';
   const head = `content-type: application/json\r\ncontent-length: ${body.length}`;
   const response = `HTTP/1.1 ${status} Whatever\r\n${head}\r\n\r\n${body}`;
-  return fakeCollector(home, (socket) => void socket.end(response));
+  return fakeMonitor(home, (socket) => void socket.end(response));
 }
 
 describe('the hook command', () => {

@@ -7,7 +7,7 @@ import { cleanEnv, lines } from '@aepkit/testkit/commands';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 
 import { SILENT, spoolFor, storedEvents, waitingIn } from '../hook-support.js';
-import { aepIn, fakeCollector, startCollector } from '../support.js';
+import { aepIn, fakeMonitor, startMonitor } from '../support.js';
 
 const payload = JSON.stringify({
   session_id: 's',
@@ -113,7 +113,7 @@ describe('aep hook', () => {
     });
   });
 
-  it('the hook command reports with AEP_HOOK_DEBUG=1 that no collector runs', async () => {
+  it('the hook command reports with AEP_HOOK_DEBUG=1 that no monitor runs', async () => {
     await using home = await tempDir();
     const { code, stdout, stderr } = await aepIn(home.path).run(['hook', 'claude-code'], {
       input: payload,
@@ -129,9 +129,9 @@ describe('aep hook', () => {
     );
   });
 
-  it('the hook command stops waiting for a collector that never answers', async () => {
+  it('the hook command stops waiting for a monitor that never answers', async () => {
     await using home = await tempDir();
-    await using silent = await fakeCollector(home.path, () => undefined);
+    await using silent = await fakeMonitor(home.path, () => undefined);
     const { code, stderr } = await aepIn(home.path).run(['hook', 'claude-code'], {
       input: payload,
       env: { AEP_URL: silent.url, AEP_HOOK_DEBUG: '1', AEP_HOOK_TIMEOUT_MS: '500' },
@@ -195,7 +195,7 @@ describe('the input of a hook command', { timeout: 60_000 }, () => {
   );
 });
 
-describe('a hook command and a real collector', () => {
+describe('a hook command and a real monitor', () => {
   const DAMAGED: Readonly<Record<string, (call: string) => Buffer>> = {
     'bytes that are not UTF-8': (call) => Buffer.from(call.replace('"x"', '"\xb3\xc9"'), 'latin1'),
     'UTF-16': (call) => Buffer.from(call, 'utf16le'),
@@ -203,7 +203,7 @@ describe('a hook command and a real collector', () => {
   };
   let home: TempDir;
   let url: string;
-  let collector: Launched;
+  let monitor: Launched;
   const hook = (input: string | Buffer, env = {}) =>
     aepIn(home.path).run(['hook', 'claude-code'], {
       input,
@@ -213,13 +213,13 @@ describe('a hook command and a real collector', () => {
   beforeAll(async () => {
     home = await tempDir();
     url = `http://127.0.0.1:${await reservePort()}`;
-    // These calls wait for the collector.
+    // These calls wait for the monitor.
     for (const [name, damage] of Object.entries(DAMAGED)) {
       await hook(damage(result('x', 'waited', name)));
     }
     await hook('secret');
-    collector = (
-      await startCollector(aepIn(home.path), [
+    monitor = (
+      await startMonitor(aepIn(home.path), [
         '--port',
         new URL(url).port,
         '--local-read',
@@ -230,11 +230,11 @@ describe('a hook command and a real collector', () => {
     ).process;
   });
   afterAll(async () => {
-    await collector.stop();
+    await monitor.stop();
     await home.remove();
   });
 
-  it('a call arrives, and by default the collector stores no content', async () => {
+  it('a call arrives, and by default the monitor stores no content', async () => {
     expect(await hook(payload)).toMatchObject(SILENT);
     const events = await storedEvents(url, 's');
     expect(events).toMatchObject([{ type: 'run.started' }]);
@@ -251,13 +251,13 @@ describe('a hook command and a real collector', () => {
     },
   );
 
-  it('the collector logs an invalid call as lost without its content, and AEP_HOOK_DEBUG=1 shows its answer', async () => {
+  it('the monitor logs an invalid call as lost without its content, and AEP_HOOK_DEBUG=1 shows its answer', async () => {
     const { code, stderr } = await hook('{"secret":1}', { AEP_HOOK_DEBUG: '1' });
     expect([code, stderr]).toEqual([0, expect.stringContaining('400: {"error":"invalid-payload"')]);
-    await collector.output(/session_id.*\n/);
-    expect(collector.stderr()).not.toContain('secret');
+    await monitor.output(/session_id.*\n/);
+    expect(monitor.stderr()).not.toContain('secret');
     expect(
-      lines(collector.stderr())
+      lines(monitor.stderr())
         .filter((line) => line.includes('unreadable hook call'))
         .map((line) => JSON.parse(line) as unknown),
     ).toMatchObject([
@@ -283,7 +283,7 @@ describe('a hook command and a real collector', () => {
     ]);
   });
 
-  it('a call above the size limit of the collector arrives with its name and ids', async () => {
+  it('a call above the size limit of the monitor arrives with its name and ids', async () => {
     await hook(result('x'.repeat(17_000_000), 'toolu_1', 'large'));
     const data = {
       tool: { name: 'Bash', call_id: 'toolu_1' },

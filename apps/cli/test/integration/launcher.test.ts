@@ -10,7 +10,7 @@ import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vites
 
 import { APPROVED_STORY, SILENT, storedEvents, storyOf } from '../hook-support.js';
 import { recordedSessions } from '../recorded.js';
-import { type Aep, aepIn, startCollector } from '../support.js';
+import { type Aep, aepIn, startMonitor } from '../support.js';
 
 needs('sh');
 
@@ -63,25 +63,25 @@ function call(session: string, text = ''): string {
   });
 }
 
-describe('the launcher with a collector and without Node', { timeout: 60_000 }, () => {
+describe('the launcher with a monitor and without Node', { timeout: 60_000 }, () => {
   let me: User;
   let url: string;
-  let collector: Launched;
+  let monitor: Launched;
   /** Poll it: the launcher does not wait for a slow commit. */
   const stored = async (session: string): Promise<number> =>
     (await storedEvents(url, session)).length;
   beforeAll(async () => {
     me = await user();
     await chmod(me.folder, 0o755);
-    ({ url, process: collector } = await startCollector(me.aep));
+    ({ url, process: monitor } = await startMonitor(me.aep));
     await rename(`${me.folder}/aep.mjs`, me.home.file('aep.mjs'));
   });
   afterAll(async () => {
-    await collector.stop();
+    await monitor.stop();
     await me[Symbol.asyncDispose]();
   });
 
-  it('the collector closes the folder of the launcher to other users', async () => {
+  it('the monitor closes the folder of the launcher to other users', async () => {
     expect((await stat(me.folder)).mode & 0o777).toBe(0o700);
   });
 
@@ -119,7 +119,7 @@ describe('the launcher with a collector and without Node', { timeout: 60_000 }, 
   });
 
   it('the launcher passes a call of 15 MB, and ends without one', async () => {
-    // A busy collector can miss the two seconds of the launcher. Node then spools the call.
+    // A busy monitor can miss the two seconds of the launcher. Node then spools the call.
     await rename(me.home.file('aep.mjs'), `${me.folder}/aep.mjs`);
     onTestFinished(() => rename(`${me.folder}/aep.mjs`, me.home.file('aep.mjs')));
     expect(await me.hook(call('large', 'x'.repeat(15_000_000)))).toMatchObject(SILENT);
@@ -159,19 +159,19 @@ describe('the launcher with a collector and without Node', { timeout: 60_000 }, 
   });
 });
 
-describe('without a collector', { timeout: 180_000 }, () => {
+describe('without a monitor', { timeout: 180_000 }, () => {
   const approved = recordedSessions[2] ?? [];
 
-  it('the launcher keeps the calls of several agents in order, each once, while the collector is stopped, killed, frozen and started', async () => {
+  it('the launcher keeps the calls of several agents in order, each once, while the monitor is stopped, killed, frozen and started', async () => {
     await using me = await user();
     const sessions = ['a', 'b'];
-    let collector = await startCollector(me.aep);
+    let monitor = await startMonitor(me.aep);
     const events: Record<number, () => unknown> = {
-      2: () => collector.process.child.kill('SIGSTOP'),
-      3: () => collector.process.child.kill('SIGCONT'),
-      4: () => collector.process.stop('SIGKILL'),
-      6: async () => (collector = await startCollector(me.aep)),
-      8: () => void collector.process.child.kill('SIGTERM'),
+      2: () => monitor.process.child.kill('SIGSTOP'),
+      3: () => monitor.process.child.kill('SIGCONT'),
+      4: () => monitor.process.stop('SIGKILL'),
+      6: async () => (monitor = await startMonitor(me.aep)),
+      8: () => void monitor.process.child.kill('SIGTERM'),
     };
     await Promise.all(
       sessions.map(async (session) => {
@@ -183,12 +183,12 @@ describe('without a collector', { timeout: 180_000 }, () => {
         }
       }),
     );
-    await collector.process.exit;
-    collector = await startCollector(me.aep);
+    await monitor.process.exit;
+    monitor = await startMonitor(me.aep);
     for (const session of sessions) {
-      expect(await storyOf(collector.url, session, `${me.folder}/spool`)).toEqual(APPROVED_STORY);
+      expect(await storyOf(monitor.url, session, `${me.folder}/spool`)).toEqual(APPROVED_STORY);
     }
-    await collector.process.stop();
+    await monitor.process.stop();
   });
 
   it('the launcher keeps a call with Node if Perl is missing', async () => {

@@ -12,7 +12,7 @@ needs('sh');
 
 type Variables = Readonly<Record<string, string>>;
 
-async function startCollector(aep: Aep, env: Variables) {
+async function startMonitor(aep: Aep, env: Variables) {
   const process = aep.start(['monitor'], env);
   const [, url = ''] = await process.output(/ready at (http:\/\/[^:]+:\d+)/);
   return { process, url };
@@ -25,20 +25,20 @@ async function hook(aep: Aep, id: string, env: Variables): Promise<void> {
   expect(await aep.run(['hook', 'claude-code'], { input, env })).toMatchObject(SILENT);
 }
 
-/** Waits until the collector has exactly these calls, in this order. */
+/** Waits until the monitor has exactly these calls, in this order. */
 async function expectCalls(url: string, ids: readonly string[]): Promise<void> {
   const stored = async () => (await storedEvents(url, 's')).map(({ subject }) => subject);
   await expect.poll(stored, { timeout: 30_000 }).toEqual(ids);
 }
 
 describe('nothing is lost in silence', { timeout: 120_000 }, () => {
-  it('a collector whose history was removed says so, and hook calls arrive after its restart', async () => {
+  it('a monitor whose history was removed says so, and hook calls arrive after its restart', async () => {
     await using home = await tempDir();
     const aep = aepIn(home.path);
     await mkdir(home.file('Dropbox/aepkit'), { recursive: true, mode: 0o700 });
     await symlink(home.file('Dropbox/aepkit'), home.file('data'));
     const env = { AEP_PORT: String(await reservePort()), AEP_DATA: home.file('data'), PATH: '' };
-    const first = await startCollector(aep, env);
+    const first = await startMonitor(aep, env);
     for (const suffix of ['', '-wal', '-shm']) {
       await rm(home.file(`data/history.sqlite${suffix}`));
     }
@@ -52,7 +52,7 @@ describe('nothing is lost in silence', { timeout: 120_000 }, () => {
     expect((await aep.run(['monitor', 'stop'], { env })).code).toBe(0);
     expect((await first.process.exit).stderr).toContain('replaced or removed');
 
-    const second = await startCollector(aep, env);
+    const second = await startMonitor(aep, env);
     await expectCalls(second.url, ['a']);
     await second.process.stop();
   });
@@ -74,7 +74,7 @@ describe('nothing is lost in silence', { timeout: 120_000 }, () => {
     const aep = aepIn(home.path);
     const port = String(await reservePort());
     const env = { AEP_PORT: port, AEP_DATA: `${disk}/data`, AEP_MIN_FREE_MB: '0' };
-    const { process, url } = await startCollector(aep, env);
+    const { process, url } = await startMonitor(aep, env);
 
     await fillDisk('first');
     await hook(aep, 'a', env);
@@ -91,7 +91,7 @@ describe('nothing is lost in silence', { timeout: 120_000 }, () => {
     await process.stop();
   });
 
-  it('hook calls that waited arrive in order, whichever spool folders hook and collector are given', async () => {
+  it('hook calls that waited arrive in order, whichever spool folders hook and monitor are given', async () => {
     await using home = await tempDir();
     const aep = aepIn(home.path);
     const port = String(await reservePort());
@@ -99,7 +99,7 @@ describe('nothing is lost in silence', { timeout: 120_000 }, () => {
     const withUrl = { ...ofHook, AEP_URL: `http://127.0.0.1:${port}` };
     await hook(aep, 'a', ofHook);
     await hook(aep, 'b', withUrl);
-    const { process, url } = await startCollector(aep, { AEP_PORT: port, AEP_SPOOL: 'off' });
+    const { process, url } = await startMonitor(aep, { AEP_PORT: port, AEP_SPOOL: 'off' });
     await expectCalls(url, ['a']);
     await hook(aep, 'c', { ...withUrl, AEP_HOOK_TIMEOUT_MS: '20000' });
     await expectCalls(url, ['a', 'b', 'c']);

@@ -5,7 +5,7 @@ import { buildWire, launch, reservePort, selfSigned, tempDir } from '@aepkit/tes
 import { needs, skipUnless } from '@aepkit/testkit/system';
 import { afterAll, expect, it, onTestFinished } from 'vitest';
 
-import { aepIn, startCollector } from '../support.js';
+import { aepIn, startMonitor } from '../support.js';
 
 const NGINX = ['nginx', '/usr/sbin/nginx'].find((path) => spawnSync(path, ['-v']).status === 0);
 
@@ -13,9 +13,9 @@ const home = await tempDir();
 const aep = aepIn(home.path);
 const env = { AEP_CONFIG: home.file('config.toml'), AEP_DATA: home.file('data') };
 await writeFile(env.AEP_CONFIG, '');
-const collector = await startCollector(aep, [], env);
+const monitor = await startMonitor(aep, [], env);
 afterAll(async () => {
-  await collector.process.stop();
+  await monitor.process.stop();
   await home[Symbol.asyncDispose]();
 });
 
@@ -23,16 +23,16 @@ const run = (command: string) => aep.call(['access', ...command.split(' ')], { e
 const create = async (flags: string): Promise<string> =>
   (await run(`create-token ${flags}`)).stdout.trim();
 const get = (path: string, token: string) =>
-  fetch(`${collector.url}${path}`, { headers: { authorization: `Bearer ${token}` } });
+  fetch(`${monitor.url}${path}`, { headers: { authorization: `Bearer ${token}` } });
 const admin = await create('admin --scope emit observe control');
 
 it('SIGHUP applies settings, names those that need a restart, survives a broken file, and keeps streams', async () => {
   needs('signals');
   const reload = async (settings: string, message: RegExp): Promise<number> => {
     await writeFile(env.AEP_CONFIG, settings);
-    collector.process.child.kill('SIGHUP');
-    await collector.process.output(message);
-    return (await fetch(`${collector.url}/readyz`)).status;
+    monitor.process.child.kill('SIGHUP');
+    await monitor.process.output(message);
+    return (await fetch(`${monitor.url}/readyz`)).status;
   };
   const stream = await get('/stream', admin);
   expect(
@@ -41,7 +41,7 @@ it('SIGHUP applies settings, names those that need a restart, survives a broken 
   expect(await reload('min-free-mb = ', /keeps its old settings: .*config.toml:1/)).toBe(503);
   expect(await reload('', /reloaded its settings\n/)).toBe(200);
   const { json } = buildWire();
-  await fetch(`${collector.url}/events`, {
+  await fetch(`${monitor.url}/events`, {
     method: 'POST',
     body: json,
     headers: {
@@ -57,7 +57,7 @@ it('SIGHUP applies settings, names those that need a restart, survives a broken 
   expect(text).toContain(json);
 });
 
-it('docs/reference/metrics.md explains every metric of the collector', async () => {
+it('docs/reference/metrics.md explains every metric of the monitor', async () => {
   const names = (await (await get('/metrics', admin)).text()).match(/(?<=^# TYPE )\w+/gm) ?? [];
   const page = await readFile(
     new URL('../../../../docs/reference/metrics.md', import.meta.url),
@@ -67,7 +67,7 @@ it('docs/reference/metrics.md explains every metric of the collector', async () 
   expect(names.filter((name) => !page.includes(`\`${name}\``))).toEqual([]);
 });
 
-it('through deploy/nginx.conf the collector passes aep conformance, live streams included', async () => {
+it('through deploy/nginx.conf the monitor passes aep conformance, live streams included', async () => {
   skipUnless(NGINX !== undefined, 'needs nginx. On Debian: apt-get install nginx');
   const port = await reservePort();
   const { cert, key } = selfSigned();
@@ -75,7 +75,7 @@ it('through deploy/nginx.conf the collector passes aep conformance, live streams
   await writeFile(home.file('privkey.pem'), key);
   const site = (await readFile(new URL('../../../../deploy/nginx.conf', import.meta.url), 'utf8'))
     .replace('listen 443', `listen 127.0.0.1:${port}`)
-    .replace('http://127.0.0.1:8787', collector.url)
+    .replace('http://127.0.0.1:8787', monitor.url)
     .replaceAll(/\/etc\/ssl\/aep|\/var\/log\/nginx/g, home.path);
   const folders = ['client_body', 'proxy', 'fastcgi', 'uwsgi', 'scgi']
     .map((name) => `${name}_temp_path ${name};`)

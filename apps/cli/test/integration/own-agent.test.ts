@@ -8,7 +8,7 @@ import { cleanEnv } from '@aepkit/testkit/commands';
 import { skipUnless } from '@aepkit/testkit/system';
 import { afterAll, expect, it, onTestFinished, vi } from 'vitest';
 
-import { aepIn, startCollector } from '../support.js';
+import { aepIn, startMonitor } from '../support.js';
 
 const PATIENT = { timeout: 60_000, interval: 200 };
 const PYTHON = process.env.AEPKIT_PYTHON ?? 'python3';
@@ -22,9 +22,9 @@ const [python = '', , , askingPython = ''] = page.match(/(?<=^```python\n)[^]*?(
 
 const home = await tempDir();
 const aep = aepIn(home.path);
-const collector = await startCollector(aep);
+const monitor = await startMonitor(aep);
 afterAll(async () => {
-  await collector.process.stop();
+  await monitor.process.stop();
   await home.remove();
 });
 
@@ -40,7 +40,7 @@ function run(program: string, folder = home.path): Launched {
 function waitFor(type: string, agent = 'night-shift'): Promise<{ id: string; session: string }> {
   return vi.waitFor(async () => {
     const filter = encodeURIComponent(JSON.stringify({ type, agent }));
-    const response = await fetch(`${collector.url}/stream?from=all&live=0&filter=${filter}`);
+    const response = await fetch(`${monitor.url}/stream?from=all&live=0&filter=${filter}`);
     const json = /^data: (.*)/m.exec(await response.text())?.[1] ?? '';
     return JSON.parse(json) as { id: string; session: string };
   }, PATIENT);
@@ -106,7 +106,7 @@ it('the AI SDK program waits for approval, shows its cost, and exits by itself',
   });
 });
 
-it('an AI SDK program exits after it abandons a stream, with or without a collector', async () => {
+it('an AI SDK program exits after it abandons a stream, with or without a monitor', async () => {
   const program = `${MOCKS}
     import { observe } from '@aepkit/ai-sdk';
     import { streamText } from 'ai';
@@ -142,18 +142,18 @@ it('the Python program prints valid Events (needs python3)', async () => {
   expect(await waitFor('run.finished')).toMatchObject({ agent: 'night-shift' });
 });
 
-/** Starts `ask.py` with a collector of its own, and waits for its question. */
+/** Starts `ask.py` with a monitor of its own, and waits for its question. */
 async function askFromPython() {
   skipUnless(
     spawnSync(PYTHON, ['-c', 'import websockets.sync.client']).status === 0,
     'needs websockets 11 or later. Install it, and set AEPKIT_PYTHON to its Python',
   );
-  // Once a collector has a token, the other tests could no longer read it without one.
+  // Once a monitor has a token, the other tests could no longer read it without one.
   const ownHome = await tempDir();
   const aep = aepIn(ownHome.path);
-  const { url, process: ownCollector } = await startCollector(aep);
+  const { url, process: ownMonitor } = await startMonitor(aep);
   onTestFinished(async () => {
-    await ownCollector.stop();
+    await ownMonitor.stop();
     await ownHome.remove();
   });
   const token = await aep.run(['access', 'create-token', 'cleanup', '--scope', 'emit']);
@@ -162,12 +162,12 @@ async function askFromPython() {
   const first = async (type: string) =>
     (await aep.run(['tail', '--json', '--count', '1', '--type', type])).stdout;
   const { id, session = '' } = parseEvent(await first('attention.requested')).event;
-  return { aep, ownCollector, program, first, id, session };
+  return { aep, ownMonitor, program, first, id, session };
 }
 
-it('the Python program that asks says that the connection closed if the collector stops', async () => {
-  const { ownCollector, program } = await askFromPython();
-  await ownCollector.stop();
+it('the Python program that asks says that the connection closed if the monitor stops', async () => {
+  const { ownMonitor, program } = await askFromPython();
+  await ownMonitor.stop();
   const stderr = expect.stringContaining('ConnectionClosed') as string;
   expect(await program.exit).toMatchObject({ code: 1, stdout: '', stderr });
 });

@@ -7,7 +7,7 @@ import { needs } from '@aepkit/testkit/system';
 import { expect, it } from 'vitest';
 
 import { SILENT, storedEvents } from '../hook-support.js';
-import { aepIn, startCollector } from '../support.js';
+import { aepIn, startMonitor } from '../support.js';
 
 needs('sh');
 
@@ -28,10 +28,10 @@ it('in a home folder with accents that is too long for a socket, hooks use the p
   await symlink(`${home}/cafe\u0301`, root.file('link'));
   const aep = aepIn(home);
   await aep.call(['agents', 'connect', 'claude-code', '--events', 'SessionStart']);
-  const { url, process: collector } = await startCollector(aep);
+  const { url, process: monitor } = await startMonitor(aep);
   try {
     const call = { session_id: 'here', cwd: `${home}/caf\u00e9` };
-    // Without a spool, only a call that reaches the collector is stored.
+    // Without a spool, only a call that reaches the monitor is stored.
     const before =
       'export AEP_SPOOL=off AEP_HOOK_TIMEOUT_MS=60000; mkdir ~/gone; cd ~/gone; rmdir ~/gone; ';
     expect(await runHook(home, call, before)).toMatchObject(SILENT);
@@ -40,20 +40,20 @@ it('in a home folder with accents that is too long for a socket, hooks use the p
     const found = await aep.call(['sessions', '--json', '--folder', root.file('link')]);
     expect(lines(found.stdout)).toHaveLength(1);
   } finally {
-    await collector.stop();
+    await monitor.stop();
   }
 });
 
-it('a collector outlives its working folder and stops without a signal', async () => {
+it('a monitor outlives its working folder and stops without a signal', async () => {
   await using home = await tempDir();
   const aep = aepIn(home.path);
   await mkdir(home.file('clone'));
   // As on Windows, a signal would kill it.
   const preload = `process.on('SIGTERM',()=>process.exit(9))`;
   const env = { NODE_OPTIONS: `--import=data:text/javascript,${preload}` };
-  const collector = aep.start(['monitor', '--port', '0'], env, home.file('clone'));
+  const monitor = aep.start(['monitor', '--port', '0'], env, home.file('clone'));
   try {
-    const [, url = ''] = await collector.output(/ready at (http:[^,]+)/);
+    const [, url = ''] = await monitor.output(/ready at (http:[^,]+)/);
     expect((await fetch(`${url}/stop`, { method: 'POST' })).ok).toBe(false);
     await rm(home.file('clone'), { recursive: true });
     expect(await aep.call(['search', 'anything'])).toMatchObject({ code: 0 });
@@ -61,7 +61,7 @@ it('a collector outlives its working folder and stops without a signal', async (
   } finally {
     await aep.run(['monitor', 'stop']);
   }
-  expect(await collector.exit).toMatchObject({ code: 0 });
+  expect(await monitor.exit).toMatchObject({ code: 0 });
 });
 
 it('aep tail keeps its position in a log behind a link that did not exist at its first run', async () => {

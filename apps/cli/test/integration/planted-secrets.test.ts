@@ -53,7 +53,7 @@ const CALLS: readonly string[] = [
   call('Stop', { last_assistant_message: spread(WORDS.message) }),
   call('SessionEnd', { reason: 'other' }),
 ];
-/** Number of calls without a collector. */
+/** Number of calls without a monitor. */
 const EARLY = 5;
 const TYPES = [
   'session.started',
@@ -83,7 +83,7 @@ async function* filesBelow(folder: string): AsyncGenerator<string> {
 async function allOf(folder: string): Promise<string> {
   const texts: string[] = [];
   for await (const path of filesBelow(folder)) {
-    // A running collector can replace a file meanwhile.
+    // A running monitor can replace a file meanwhile.
     const text = (await orMissing(readFile(path, 'latin1'))) ?? '';
     // While a session lives, that file has its working folder at every capture level.
     texts.push(path.includes('live-sessions.json') ? text.replaceAll(FOLDER, '') : text);
@@ -117,7 +117,7 @@ async function play(capture: string): Promise<
   const spool = await allOf(home.file('spool'));
 
   const data = home.file('data');
-  const collector: Launched = aep.start(
+  const monitor: Launched = aep.start(
     [
       'monitor',
       '--port',
@@ -131,10 +131,10 @@ async function play(capture: string): Promise<
     ],
     env,
   );
-  await collector.output(/ready at/);
+  await monitor.output(/ready at/);
   const tail = aep.start(['tail', '--json', '--url', hookEnv.AEP_URL], env);
   await tail.output(/tool\.completed/);
-  // One call is reduced by the hook command, the others by the collector.
+  // One call is reduced by the hook command, the others by the monitor.
   await aep.run(['hook', 'claude-code'], { input: CALLS[EARLY] ?? '', env: hookEnv });
   for (const body of CALLS.slice(EARLY + 1)) {
     const url = `${hookEnv.AEP_URL}/hooks/claude-code`;
@@ -153,7 +153,7 @@ async function play(capture: string): Promise<
     },
   );
   expect(code).toBe(0);
-  const { stdout, stderr } = await collector.stop();
+  const { stdout, stderr } = await monitor.stop();
   const types = lines(stream)
     .filter((line) => line.startsWith('data: '))
     .map((line) => (JSON.parse(line.slice(6)) as { type: string }).type);
@@ -179,7 +179,7 @@ describe('a run with secrets in its prompt, its input and its output', () => {
   });
 
   it(
-    'collector stores no content at the capture level metadata [B-186, B-190]',
+    'monitor stores no content at the capture level metadata [B-186, B-190]',
     { timeout: 120_000 },
     async () => {
       const { types, ...places } = await play('metadata');
@@ -196,7 +196,7 @@ describe('a run with secrets in its prompt, its input and its output', () => {
   );
 
   it(
-    'collector stores content without any secret at the capture level redacted [B-193, B-194, B-195, B-196, B-197, B-198, B-199, B-200, T-230]',
+    'monitor stores content without any secret at the capture level redacted [B-193, B-194, B-195, B-196, B-197, B-198, B-199, B-200, T-230]',
     { timeout: 120_000 },
     async () => {
       const { types, ...places } = await play('redacted');

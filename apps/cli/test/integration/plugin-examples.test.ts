@@ -1,4 +1,4 @@
-// Loads the plugins that the docs show into one collector, as they're printed.
+// Loads the plugins that the docs show into one monitor, as they're printed.
 import { mkdir, readFile, symlink, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 
@@ -6,7 +6,7 @@ import { tempDir } from '@aepkit/testkit';
 import { afterAll, expect, it } from 'vitest';
 
 import { asOwner } from '../monitor/support.js';
-import { aepIn, DATA, startCollector } from '../support.js';
+import { aepIn, DATA, startMonitor } from '../support.js';
 
 const ROOT = join(import.meta.dirname, '../../../..');
 const PAGES = [
@@ -39,9 +39,9 @@ for (const page of PAGES) {
 }
 
 const flags = files.flatMap((file) => ['--plugins', file]);
-const collector = await startCollector(aepIn(home.path), [...flags, '--greeting', 'hi']);
+const monitor = await startMonitor(aepIn(home.path), [...flags, '--greeting', 'hi']);
 afterAll(async () => {
-  await collector.process.stop();
+  await monitor.process.stop();
   await home.remove();
 });
 
@@ -54,6 +54,6 @@ it.each([
   ['GET', '/screen/s1', {}],
 ])('the example plugin serves %s %s', async (method, path, body: unknown) => {
   const headers = await asOwner({ data: home.file(DATA) });
-  const response = await fetch(collector.url + path, { method, headers });
+  const response = await fetch(monitor.url + path, { method, headers });
   expect(await response.json()).toEqual(body);
 });

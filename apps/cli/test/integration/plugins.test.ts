@@ -5,7 +5,7 @@ import { cleanEnv } from '@aepkit/testkit/commands';
 import { needs } from '@aepkit/testkit/system';
 import { afterAll, beforeAll, expect, it, onTestFinished, vi } from 'vitest';
 
-import { aepIn, startCollector } from '../support.js';
+import { aepIn, startMonitor } from '../support.js';
 
 needs('signals');
 
@@ -14,7 +14,7 @@ const PATIENT = { timeout: 60_000 };
 
 const home = await tempDir();
 const aep = aepIn(home.path);
-let collector: Awaited<ReturnType<typeof startCollector>>;
+let monitor: Awaited<ReturnType<typeof startMonitor>>;
 
 function run(program: string, env: Record<string, string> = {}): Launched {
   return launch(process.execPath, {
@@ -45,7 +45,7 @@ function agent(session: string, program: string, env?: Record<string, string>): 
 async function eventsOf(
   session: string,
 ): Promise<{ readonly id: string; readonly type: string }[]> {
-  const text = await (await fetch(`${collector.url}/api/export`)).text();
+  const text = await (await fetch(`${monitor.url}/api/export`)).text();
   return text
     .split('\n')
     .filter((line) => line.includes(`"session":"${session}"`))
@@ -60,20 +60,20 @@ const SILENT = { code: 0, stdout: '', stderr: '' };
 beforeAll(async () => {
   await aep.run(['agents', 'connect', 'opencode']);
   await copyFile(home.file('.config/opencode/plugin/aepkit.js'), home.file('plugin.mjs'));
-  collector = await startCollector(aep);
+  monitor = await startMonitor(aep);
 });
 
 afterAll(async () => {
-  await collector.process.stop();
+  await monitor.process.stop();
   await home.remove();
 });
 
-it('an agent with a plugin exits while the collector is frozen, and its calls arrive later, in order and once', async () => {
-  collector.process.child.kill('SIGSTOP');
-  // An agent that waited for the collector would outlast this test.
+it('an agent with a plugin exits while the monitor is frozen, and its calls arrive later, in order and once', async () => {
+  monitor.process.child.kill('SIGSTOP');
+  // An agent that waited for the monitor would outlast this test.
   const exit = await agent('frozen', 'await hooks.dispose();', { AEP_HOOK_TIMEOUT_MS: '60000' })
     .exit;
-  collector.process.child.kill('SIGCONT');
+  monitor.process.child.kill('SIGCONT');
   expect(exit).toMatchObject(SILENT);
   await expect.poll(() => typesOf('frozen'), PATIENT).toEqual(WHOLE);
 });
@@ -97,7 +97,7 @@ it('a plugin gets the answer to a permission prompt, and its other calls pass me
   const request = (await eventsOf('asking'))[3]?.id ?? '';
   expect(
     await aep.run(['inbox', 'answer', request, '--option', 'allow'], {
-      env: { AEP_URL: collector.url },
+      env: { AEP_URL: monitor.url },
     }),
   ).toMatchObject({ code: 0 });
   expect(JSON.parse((await asking.exit).stdout)).toEqual({

@@ -5,7 +5,7 @@ import { needs, skipUnless } from '@aepkit/testkit/system';
 import { createIdentity, loadIdentity } from '@aepkit/weida';
 import { afterAll, describe, expect, it } from 'vitest';
 
-import { aepIn, startCollector } from '../support.js';
+import { aepIn, startMonitor } from '../support.js';
 
 needs('Unix sockets');
 
@@ -14,7 +14,7 @@ describe('one history with several ways in and out', async () => {
   const aep = aepIn(home.path);
   const socket = home.file('aep.sock');
   const quic = hasQuic ? ['--weida', `weida://127.0.0.1:${await reserveUdpPort()}`] : [];
-  const collector = await startCollector(aep, [
+  const monitor = await startMonitor(aep, [
     '--weida',
     socket,
     ...quic,
@@ -23,7 +23,7 @@ describe('one history with several ways in and out', async () => {
     'full',
   ]);
   afterAll(async () => {
-    await collector.process.stop();
+    await monitor.process.stop();
     await home.remove();
   });
 
@@ -45,7 +45,7 @@ describe('one history with several ways in and out', async () => {
       ways.map(() => `${line}\n`),
     );
 
-    await using client = connect(collector.url);
+    await using client = connect(monitor.url);
     for await (const item of client.subscribe({ from: 'all' }).items()) {
       if (item.type === 'open') continue;
       expect(item).toMatchObject({ json: line });
@@ -79,7 +79,7 @@ describe('one history with several ways in and out', async () => {
   it('a key is rejected with the command that lets it in, and then sends by QUIC', async () => {
     skipUnless(hasQuic, 'needs npm run build:quic');
     const [address = ''] =
-      /weida:\/\/\S+:\d+/.exec(collector.process.stdout() + collector.process.stderr()) ?? [];
+      /weida:\/\/\S+:\d+/.exec(monitor.process.stdout() + monitor.process.stderr()) ?? [];
     await loadIdentity(home.file('key.pem'), { create: true });
     const emit = ['emit', '--type', 'progress.status', '--session', 'far'];
     const send = () => aep.call([...emit, '--url', address, '--key', home.file('key.pem')]);

@@ -2,7 +2,7 @@ import { buildWire, reservePort, tempDir } from '@aepkit/testkit';
 import { lines } from '@aepkit/testkit/commands';
 import { describe, expect, it } from 'vitest';
 
-import { aepIn, startCollector } from '../support.js';
+import { aepIn, startMonitor } from '../support.js';
 
 describe('aep relay', () => {
   it(
@@ -12,8 +12,8 @@ describe('aep relay', () => {
       await using home = await tempDir();
       const aep = aepIn(home.path);
       const [one, two] = await Promise.all([
-        startCollector(aep, ['--data', home.file('one')]),
-        startCollector(aep, ['--data', home.file('two')]),
+        startMonitor(aep, ['--data', home.file('one')]),
+        startMonitor(aep, ['--data', home.file('two')]),
       ]);
       const relay = aep.start([
         'relay',
@@ -59,7 +59,7 @@ describe('aep relay', () => {
   );
 
   it(
-    'relay reads content from your own collector without a configured token, also after a restart',
+    'relay reads content from your own monitor without a configured token, also after a restart',
     { timeout: 60_000 },
     async () => {
       await using home = await tempDir();
@@ -73,7 +73,7 @@ describe('aep relay', () => {
             data: { prompt },
           }).json,
         });
-      const first = await startCollector(aep, ['--port', String(await reservePort())]);
+      const first = await startMonitor(aep, ['--port', String(await reservePort())]);
       const relay = aep.start([
         'relay',
         '--port',
@@ -88,7 +88,7 @@ describe('aep relay', () => {
       const tail = aep.start(['tail', '--json', '--count', '2', '--url', url]);
       await send('one', first.url);
       await first.process.stop();
-      const second = await startCollector(aep, ['--port', first.port]);
+      const second = await startMonitor(aep, ['--port', first.port]);
       await send('two', second.url);
       expect(
         lines((await tail.exit).stdout).map((line) => (JSON.parse(line) as { data: object }).data),
@@ -130,7 +130,7 @@ describe('aep relay', () => {
     expect([code, stderr]).toEqual([2, expect.stringMatching(message) as string]);
   });
 
-  it('relay ignores the settings of the collector', async () => {
+  it('relay ignores the settings of the monitor', async () => {
     await using home = await tempDir();
     const aep = aepIn(home.path);
     const { stdout, stderr } = await aep.call(['config', 'check', 'relay'], {

@@ -1,6 +1,6 @@
 import { readdir, readFile, utimes } from 'node:fs/promises';
 
-import { findCollector, stopCollector } from '@aepkit/history/storage/running-collector';
+import { findRunningServer, stopServer } from '@aepkit/history/storage/running-server';
 import { reservePort, tempDir } from '@aepkit/testkit';
 import { lines, writeFiles } from '@aepkit/testkit/commands';
 import { needs } from '@aepkit/testkit/system';
@@ -75,8 +75,8 @@ it(
       expect(unit).toContain('" monitor\n');
       await writeFiles(home, { [unitFile]: unit.replace('" monitor\n', '" collector\n') });
 
-      // The collector seems to have started before the last build.
-      const old = await findCollector(data);
+      // The monitor seems to have started before the last build.
+      const old = await findRunningServer(data);
       await utimes(`${data}/owner-token`, 0, 0);
       expect(await aep.run(['monitor'], { env })).toMatchObject({
         code: 0,
@@ -84,7 +84,7 @@ it(
       });
       const pid = Number(await readFile(home.file('bin/pid'), 'utf8'));
       expect(pid).not.toBe(old?.pid);
-      expect(await findCollector(data)).toMatchObject({ pid });
+      expect(await findRunningServer(data)).toMatchObject({ pid });
       await startSession(home, 'upgraded');
       await expect
         .poll(async () => lines((await aep.run(['sessions', '--json'])).stdout), {
@@ -102,7 +102,7 @@ it(
         stdout: expect.stringContaining("isn't installed") as string,
       });
     } finally {
-      await stopCollector(data);
+      await stopServer(data);
     }
   },
 );

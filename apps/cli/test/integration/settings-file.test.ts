@@ -7,7 +7,7 @@ import { expect, it } from 'vitest';
 
 import { aepIn, SETTINGS } from '../support.js';
 
-it('collector and commands share the settings file of the user', { timeout: 60_000 }, async () => {
+it('monitor and commands share the settings file of the user', { timeout: 60_000 }, async () => {
   needs('sh');
   await using home = await tempDir();
   const aep = aepIn(home.path);
@@ -17,8 +17,8 @@ it('collector and commands share the settings file of the user', { timeout: 60_0
     home.file(SETTINGS),
     `port = ${port}\ndata = ${JSON.stringify(home.file('history'))}\nlog-level = "error"\n`,
   );
-  const collector = aep.start(['monitor']);
-  await collector.output(new RegExp(`ready at http://127.0.0.1:${port}`));
+  const monitor = aep.start(['monitor']);
+  await monitor.output(new RegExp(`ready at http://127.0.0.1:${port}`));
   expect(await aep.call(['status'])).toMatchObject({ code: 0 });
   // With the data folder it finds the owner token, too.
   expect((await aep.call(['access', 'pair'])).stdout).toMatch(
@@ -27,11 +27,11 @@ it('collector and commands share the settings file of the user', { timeout: 60_0
   expect((await aep.call(['agents', 'connect', 'claude-code', '--dry-run'])).stdout).toContain(
     home.file('history/hook/launch'),
   );
-  await collector.stop();
+  await monitor.stop();
 });
 
 it(
-  'a collector does not start with a broken settings file, and hooks do not mind',
+  'a monitor does not start with a broken settings file, and hooks do not mind',
   { timeout: 60_000 },
   async () => {
     await using home = await tempDir();
@@ -50,21 +50,21 @@ it(
 );
 
 it(
-  'a collector whose output is redirected prints no key, but a command that prints one',
+  'a monitor whose output is redirected prints no key, but a command that prints one',
   { timeout: 60_000 },
   async () => {
     await using home = await tempDir();
     const aep = aepIn(home.path);
     const args = ['monitor', '--data', home.file('my history')];
-    const collector = aep.start([...args, '--port', '0'], { npm_command: 'start' });
-    const [advice, AEP_DATA = ''] = await collector.output(
+    const monitor = aep.start([...args, '--port', '0'], { npm_command: 'start' });
+    const [advice, AEP_DATA = ''] = await monitor.output(
       /a browser, run: AEP_DATA='(.+)' npx --no-install aep access pair\n/,
     );
     expect((await aep.call(['access', 'pair'], { env: { AEP_DATA } })).stdout).toContain('#code=');
     const second = await aep.run(args, { env: { npm_command: 'start' } });
     expect(second.stderr).toContain(advice);
-    await collector.stop();
-    expect(second.stderr + (await collector.exit).stderr).not.toContain('#code=');
+    await monitor.stop();
+    expect(second.stderr + (await monitor.exit).stderr).not.toContain('#code=');
   },
 );
 
@@ -77,11 +77,11 @@ it(
       home.file('other.toml'),
       `port = 0\ndata = ${JSON.stringify(home.file('history'))}\n`,
     );
-    const collector = aepIn(home.path).start(['monitor'], {
+    const monitor = aepIn(home.path).start(['monitor'], {
       AEP_CONFIG: home.file('other.toml'),
     });
-    const [advice] = await collector.output(/a browser, run: .*\n/);
-    await collector.stop();
+    const [advice] = await monitor.output(/a browser, run: .*\n/);
+    await monitor.stop();
     expect(advice).toContain(`AEP_DATA=${quoteWord(home.file('history'))}`);
   },
 );

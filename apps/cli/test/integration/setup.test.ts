@@ -3,16 +3,16 @@ import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 
-import { stopCollector } from '@aepkit/history/storage/running-collector';
+import { stopServer } from '@aepkit/history/storage/running-server';
 import { launch, reservePort, tempDir } from '@aepkit/testkit';
 import { cleanEnv } from '@aepkit/testkit/commands';
 import { needs } from '@aepkit/testkit/system';
 import { expect, it } from 'vitest';
 
-import { aepIn, DATA, SETTINGS, startCollector } from '../support.js';
+import { aepIn, DATA, SETTINGS, startMonitor } from '../support.js';
 
 it(
-  'aep setup connects agents, saves the answers, and starts the collector in the background',
+  'aep setup connects agents, saves the answers, and starts the monitor in the background',
   { timeout: 180_000 },
   async () => {
     needs('sh');
@@ -70,7 +70,7 @@ it(
         home.file('.claude/projects/shop/past.jsonl'),
         `${JSON.stringify(prompt)}\n${JSON.stringify(reply)}\n`,
       );
-      // The default answers, and no port: the command finds the collector that runs.
+      // The default answers, and no port: the command finds the monitor that runs.
       expect(
         (await aep.run(['setup'], { input: '\n'.repeat(10), env: { PATH: '' } })).stdout,
       ).toContain('Imported 1 session');
@@ -84,7 +84,7 @@ it(
         stderr: expect.stringMatching(/cannot apply --buffer: .* aep monitor stop/),
       });
     } finally {
-      await stopCollector(home.file(DATA));
+      await stopServer(home.file(DATA));
     }
   },
 );
@@ -115,8 +115,8 @@ it(
   async () => {
     await using home = await tempDir();
     const aep = aepIn(home.path);
-    const collector = await startCollector(aep);
-    // A real import could end before Ctrl-C arrives. This server answers as the collector does
+    const monitor = await startMonitor(aep);
+    // A real import could end before Ctrl-C arrives. This server answers as the monitor does
     // after it.
     const stopped = {
       state: 'stopped',
@@ -146,6 +146,6 @@ it(
     expect(await aep.run(['history', 'import', '--from', 'all'], { env })).toMatchObject({
       code: 130,
     });
-    await collector.process.stop();
+    await monitor.process.stop();
   },
 );

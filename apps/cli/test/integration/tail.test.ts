@@ -6,7 +6,7 @@ import { cleanEnv, lines } from '@aepkit/testkit/commands';
 import { needs, skipUnless } from '@aepkit/testkit/system';
 import { describe, expect, it } from 'vitest';
 
-import { aepIn, bin, startCollector } from '../support.js';
+import { aepIn, bin, startMonitor } from '../support.js';
 
 const text = (events: readonly WireEvent[]): string =>
   events.map(({ json }) => `${json}\n`).join('');
@@ -77,7 +77,7 @@ describe('standard output on a full disk', () => {
     needs('sh');
     await using home = await tempDir();
     const aep = aepIn(home.path);
-    const { url, process: collector } = await startCollector(aep);
+    const { url, process: monitor } = await startMonitor(aep);
     const events = buildSession(20, { session: 's' });
     await aep.call(['emit', '-', '--url', url], {
       input: events.map(({ json }) => `${json}\n`).join(''),
@@ -93,6 +93,6 @@ describe('standard output on a full disk', () => {
       ]);
     }
     expect(lines((await aep.call([...tail, '--json', '--url', url])).stdout)).toHaveLength(20);
-    await collector.stop();
+    await monitor.stop();
   });
 });

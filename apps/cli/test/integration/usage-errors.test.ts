@@ -6,7 +6,7 @@ import { buildWire, tempDir } from '@aepkit/testkit';
 import { needs } from '@aepkit/testkit/system';
 import { describe, expect, it } from 'vitest';
 
-import { aepIn, startCollector } from '../support.js';
+import { aepIn, startMonitor } from '../support.js';
 
 describe('usage', () => {
   it.each([
@@ -68,7 +68,7 @@ describe('usage', () => {
     expect((await aepIn(home.path).call(['tial'])).stderr).toContain('tail');
   });
 
-  it('aep stop without a session points to the command that stops the collector', async () => {
+  it('aep stop without a session points to the command that stops the monitor', async () => {
     await using home = await tempDir();
     expect(await aepIn(home.path).run(['stop'])).toMatchObject({
       code: 2,
@@ -108,20 +108,20 @@ describe('usage', () => {
       stderr:
         'aep: not an http or https URL: localhost:8787. Did you mean http://localhost:8787?\n',
     });
-    const collector = await startCollector(aep, ['--data', home.file('data')]);
+    const monitor = await startMonitor(aep, ['--data', home.file('data')]);
     const { code, stderr } = await aep.call([
       'sessions',
       '--url',
-      collector.url.replace('http:', 'https:'),
+      monitor.url.replace('http:', 'https:'),
     ]);
     expect([code, stderr]).toEqual([
       1,
       expect.stringContaining('/: it does not use TLS. Try http:// instead\n'),
     ]);
-    await collector.process.stop();
+    await monitor.process.stop();
   });
 
-  it('collector names the missing settings if other machines can reach its address', async () => {
+  it('monitor names the missing settings if other machines can reach its address', async () => {
     await using home = await tempDir();
     const aep = aepIn(home.path);
     expect((await aep.run(['monitor', '--host', '0.0.0.0'])).stderr).toContain('AEP_TOKEN');
@@ -140,7 +140,7 @@ describe('usage', () => {
     );
   });
 
-  it('commands say how to start the collector if none answers', async () => {
+  it('commands say how to start the monitor if none answers', async () => {
     await using home = await tempDir();
     const aep = aepIn(home.path);
     for (const args of [
@@ -162,7 +162,7 @@ describe('usage', () => {
     ]);
   });
 
-  it('status --watch continues while the collector catches up', async () => {
+  it('status --watch continues while the monitor catches up', async () => {
     needs('signals');
     await using home = await tempDir();
     await using server = createServer((_request, response) =>

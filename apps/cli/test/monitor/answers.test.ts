@@ -103,7 +103,7 @@ const AUTHORIZED = {
 };
 
 // To record anew after a change on purpose: npx vitest run test/answers.test -u
-it('collector answers as recorded in answers.txt, byte for byte', async () => {
+it('monitor answers as recorded in answers.txt, byte for byte', async () => {
   await using folder = await tempDir();
   const tokens = folder.file('tokens');
   await writeFile(tokens, `reader observe ${TOKEN}\nemitter emit ${TOKEN}-emit\n`, { mode: 0o600 });

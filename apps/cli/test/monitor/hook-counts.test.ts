@@ -6,13 +6,13 @@ import { type TempDir, tempDir } from '@aepkit/testkit';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 
 let dir: TempDir;
-let collector: Monitor;
+let monitor: Monitor;
 let api: Client;
 
 async function start(): Promise<void> {
-  collector = await startMonitor({ port: 0, data: dir.path });
+  monitor = await startMonitor({ port: 0, data: dir.path });
   const owner = await readOwnerToken(ownerTokenFile(dir.path));
-  api = createClient({ url: collector.url, token: owner?.token });
+  api = createClient({ url: monitor.url, token: owner?.token });
 }
 
 beforeAll(async () => {
@@ -21,13 +21,13 @@ beforeAll(async () => {
 });
 
 afterAll(async () => {
-  await collector.close();
+  await monitor.close();
   await dir.remove();
 });
 
 it('the API counts a hook call that cannot be read as lost', async () => {
   expect((await api.call('GET /api/agents')).lost).toBeUndefined();
-  await fetch(`${collector.url}/hooks/qwen-code`, {
+  await fetch(`${monitor.url}/hooks/qwen-code`, {
     method: 'POST',
     headers: { 'content-type': 'application/json' },
     body: '{}',
@@ -44,7 +44,7 @@ it('the time of the last hook call survives a restart', async () => {
   };
   expect(await findLastCall()).toBeNull();
   for (const session_id of ['first', 'second']) {
-    await fetch(`${collector.url}/hooks/codex`, {
+    await fetch(`${monitor.url}/hooks/codex`, {
       method: 'POST',
       headers: { 'content-type': 'application/json' },
       body: JSON.stringify({ session_id, hook_event_name: 'SessionStart' }),
@@ -53,7 +53,7 @@ it('the time of the last hook call survives a restart', async () => {
   const before = await findLastCall();
   expect(before).toBeTypeOf('number');
 
-  await collector.close();
+  await monitor.close();
   await start();
   expect(await findLastCall()).toBe(before);
 });

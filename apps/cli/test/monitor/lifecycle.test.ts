@@ -3,51 +3,51 @@ import { stat, writeFile } from 'node:fs/promises';
 import { get } from 'node:https';
 
 import { ownerTokenFile } from '@aepkit/history/storage/data-folder';
-import { stopCollector } from '@aepkit/history/storage/running-collector';
+import { stopServer } from '@aepkit/history/storage/running-server';
 import { startMonitor } from '@aepkit/monitor-plugins/monitor';
 import { buildSession, rawClient, selfSigned, tempDir } from '@aepkit/testkit';
 import { needs } from '@aepkit/testkit/system';
 import { describe, expect, it, vi } from 'vitest';
 
-import { launchCollector, ndjson, post, readReplay } from './support.js';
+import { launchMonitor, ndjson, post, readReplay } from './support.js';
 
 const { cert: CERT, key: KEY } = selfSigned();
 const { key: OTHER_KEY } = selfSigned();
 
 describe('shutdown', () => {
   it(
-    'a collector that stops notifies all streams, even a stalled one, stores accepted Events, and exits with 0',
+    'a monitor that stops notifies all streams, even a stalled one, stores accepted Events, and exits with 0',
     { timeout: 30_000 },
     async () => {
       needs('signals');
       await using dir = await tempDir();
-      const collector = await launchCollector({ data: dir.path, 'shutdown-ms': '1000' });
-      const get = `GET /stream HTTP/1.1\r\nHost: 127.0.0.1:${collector.port}\r\n\r\n`;
-      const reader = await rawClient(collector.port);
+      const monitor = await launchMonitor({ data: dir.path, 'shutdown-ms': '1000' });
+      const get = `GET /stream HTTP/1.1\r\nHost: 127.0.0.1:${monitor.port}\r\n\r\n`;
+      const reader = await rawClient(monitor.port);
       reader.write(get);
       await reader.until(/\r\n\r\n[^]*\n\n/);
-      const sleeper = await rawClient(collector.port);
+      const sleeper = await rawClient(monitor.port);
       sleeper.write(get);
       await sleeper.until(/\r\n\r\n[^]*\n\n/);
       sleeper.stall();
       const events = buildSession(400, { session: 's', subject: 'x'.repeat(4000) });
       for (let at = 0; at < events.length; at += 100) {
-        expect((await post(collector.url, ndjson(events.slice(at, at + 100)))).status).toBe(202);
+        expect((await post(monitor.url, ndjson(events.slice(at, at + 100)))).status).toBe(202);
       }
-      const exit = await collector.process.stop('SIGTERM');
+      const exit = await monitor.process.stop('SIGTERM');
       expect(exit.code).toBe(0);
       expect(await reader.closed()).toMatch(/: shutting-down\n\n/);
       sleeper.destroy();
-      const again = await launchCollector({ data: dir.path });
+      const again = await launchMonitor({ data: dir.path });
       expect((await readReplay(again.url)).data).toEqual(events.map(({ json }) => json));
       await again.process.stop();
     },
   );
 
-  it('stopCollector reports a collector that hangs after it has removed its token', async () => {
+  it('stopServer reports a monitor that hangs after it has removed its token', async () => {
     needs('signals');
     await using dir = await tempDir();
-    const collector = await startMonitor({ port: 0, data: dir.path, spool: 'off' });
+    const monitor = await startMonitor({ port: 0, data: dir.path, spool: 'off' });
     // The process survives the signal, and each look at it takes a minute.
     const now = vi.spyOn(Date, 'now');
     const kill = vi.spyOn(process, 'kill').mockImplementation((_pid, signal) => {
@@ -56,33 +56,33 @@ describe('shutdown', () => {
       return true;
     });
     try {
-      await expect(stopCollector(dir.path)).rejects.toThrow(`kill -9 ${process.pid}`);
+      await expect(stopServer(dir.path)).rejects.toThrow(`kill -9 ${process.pid}`);
     } finally {
       kill.mockRestore();
       now.mockRestore();
-      await collector.close();
+      await monitor.close();
     }
   });
 
-  it('collector can be closed twice, and leaves no timer', async () => {
+  it('monitor can be closed twice, and leaves no timer', async () => {
     await using dir = await tempDir();
-    const collector = await startMonitor({ port: 0, data: dir.path });
-    await Promise.all([collector.close(), collector.close()]);
-    await expect(fetch(`${collector.url}/healthz`)).rejects.toThrow();
+    const monitor = await startMonitor({ port: 0, data: dir.path });
+    await Promise.all([monitor.close(), monitor.close()]);
+    await expect(fetch(`${monitor.url}/healthz`)).rejects.toThrow();
   });
 });
 
 describe('start', () => {
-  it('collector creates a data folder that only its owner can open', async () => {
+  it('monitor creates a data folder that only its owner can open', async () => {
     needs('file modes');
     await using dir = await tempDir();
-    const collector = await startMonitor({ port: 0, data: dir.file('deep', 'data') });
+    const monitor = await startMonitor({ port: 0, data: dir.file('deep', 'data') });
     expect((await stat(dir.file('deep', 'data'))).mode & 0o777).toBe(0o700);
     expect((await stat(dir.file('deep', 'data', 'history.sqlite'))).mode & 0o077).toBe(0);
-    await collector.close();
+    await monitor.close();
   });
 
-  it('collector says that a port is in use and leaves the data folder free', async () => {
+  it('monitor says that a port is in use and leaves the data folder free', async () => {
     await using dir = await tempDir();
     await using other = await tempDir();
     const first = await startMonitor({ port: 0, data: dir.path });
@@ -94,7 +94,7 @@ describe('start', () => {
     await Promise.all([first.close(), second.close()]);
   });
 
-  it('collector rejects a data folder it cannot use', async () => {
+  it('monitor rejects a data folder it cannot use', async () => {
     await using dir = await tempDir();
     await writeFile(dir.file('file'), '');
     await expect(startMonitor({ port: 0, data: dir.file('file') })).rejects.toMatchObject({
@@ -106,7 +106,7 @@ describe('start', () => {
     });
   });
 
-  it('collector rejects a data folder that cannot be made, and does not try without end', async () => {
+  it('monitor rejects a data folder that cannot be made, and does not try without end', async () => {
     needs('/proc');
     await expect(startMonitor({ port: 0, data: '/proc/aepkit' })).rejects.toMatchObject({
       code: 'data-unusable',
@@ -127,7 +127,7 @@ describe('start', () => {
       `${CERT}-----BEGIN CERTIFICATE-----\nhello\n-----END CERTIFICATE-----\n`,
       KEY,
     ],
-  ])('collector rejects %s before anything is opened', async (_, cert, key) => {
+  ])('monitor rejects %s before anything is opened', async (_, cert, key) => {
     await using dir = await tempDir();
     await writeFile(dir.file('cert.pem'), cert);
     await writeFile(dir.file('key.pem'), key);
@@ -141,11 +141,11 @@ describe('start', () => {
     expect(existsSync(dir.file('data'))).toBe(false);
   });
 
-  it('collector serves TLS with a certificate and its key', async () => {
+  it('monitor serves TLS with a certificate and its key', async () => {
     await using dir = await tempDir();
     await writeFile(dir.file('cert.pem'), CERT);
     await writeFile(dir.file('key.pem'), KEY);
-    const collector = await startMonitor({
+    const monitor = await startMonitor({
       port: 0,
       data: dir.file('data'),
       'tls-cert': dir.file('cert.pem'),
@@ -153,7 +153,7 @@ describe('start', () => {
     });
     const status = await new Promise((resolve, reject) => {
       get(
-        `${collector.url}/healthz`,
+        `${monitor.url}/healthz`,
         { ca: CERT, checkServerIdentity: () => undefined, agent: false },
         (answer) => {
           answer.resume();
@@ -161,11 +161,11 @@ describe('start', () => {
         },
       ).on('error', reject);
     });
-    expect([collector.url, status]).toEqual([expect.stringMatching(/^https:/), 200]);
-    await collector.close();
+    expect([monitor.url, status]).toEqual([expect.stringMatching(/^https:/), 200]);
+    await monitor.close();
   });
 
-  it('collector rejects half a TLS configuration', async () => {
+  it('monitor rejects half a TLS configuration', async () => {
     await expect(startMonitor({ port: 0, 'tls-cert': '/nowhere' })).rejects.toMatchObject({
       code: 'tls-unusable',
     });

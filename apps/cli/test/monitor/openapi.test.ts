@@ -36,7 +36,7 @@ interface Asked {
 type Answer = Record<string, never>;
 
 let home: TempDir;
-let collector: Monitor;
+let monitor: Monitor;
 let authorization: string;
 let document: { readonly paths: Readonly<Record<string, Readonly<Record<string, Operation>>>> };
 let operations: ReadonlyMap<string, Operation>;
@@ -65,12 +65,12 @@ beforeAll(async () => {
     hookCommand: import.meta.filename,
     main: '/usr/lib/node_modules/@aepkit/cli/bin/aep.js',
   };
-  collector = await startMonitor(
+  monitor = await startMonitor(
     { port: 0, data: home.file('data'), 'keep-days': 3000, 'public-url': ['http://aep.localhost'] },
     { program },
   );
-  authorization = `Bearer ${(await proveOwner(ownerTokenFile(collector.data)))?.token ?? ''}`;
-  document = (await (await fetch(`${collector.url}/api/openapi.json`)).json()) as typeof document;
+  authorization = `Bearer ${(await proveOwner(ownerTokenFile(monitor.data)))?.token ?? ''}`;
+  document = (await (await fetch(`${monitor.url}/api/openapi.json`)).json()) as typeof document;
   operations = new Map(
     Object.entries(document.paths).flatMap(([path, methods]) =>
       Object.entries(methods).map(([method, operation]) => [
@@ -89,7 +89,7 @@ beforeAll(async () => {
 });
 
 afterAll(async () => {
-  await collector.close();
+  await monitor.close();
   vi.unstubAllEnvs();
   await home.remove();
 });
@@ -100,10 +100,10 @@ function send(
   headers: Readonly<Record<string, string>> = { authorization },
 ): Promise<Response> {
   const [method = '', template = ''] = name.split(' ');
-  const url = `${collector.url}${template.replace(/\{(\w+)\}/g, (_, part: string) => encodeURIComponent(path[part] ?? ''))}?${query}`;
+  const url = `${monitor.url}${template.replace(/\{(\w+)\}/g, (_, part: string) => encodeURIComponent(path[part] ?? ''))}?${query}`;
   return fetch(url, {
     method,
-    headers: { origin: collector.url, ...headers },
+    headers: { origin: monitor.url, ...headers },
     ...(body === undefined ? {} : { body: JSON.stringify(body) }),
   });
 }
@@ -200,7 +200,7 @@ it('each route answers as the description says', async () => {
     });
   const read = { tool: { name: 'Read' }, duration_ms: 5 };
   await post(
-    collector.url,
+    monitor.url,
     ndjson([
       event(0, 'session.started', { cwd: '~/code/shop' }),
       event(1, 'run.started', { prompt: 'Add a test' }),
@@ -262,13 +262,13 @@ it('each route answers as the description says', async () => {
     tool_name: 'Bash',
     tool_input: { command: 'make' },
   };
-  const agent = fetch(`${collector.url}/hooks/claude-code`, {
+  const agent = fetch(`${monitor.url}/hooks/claude-code`, {
     method: 'POST',
     body: JSON.stringify(request),
     headers: {
       'content-type': 'application/json',
       'aep-hold': '20000',
-      ...(await asOwner(collector)),
+      ...(await asOwner(monitor)),
     },
   });
   const [open] = await vi.waitFor(async () => {
@@ -322,7 +322,7 @@ it('each route answers as the description says', async () => {
     await crypto.subtle.sign(
       { name: 'ECDSA', hash: 'SHA-256' },
       privateKey,
-      Buffer.from([id, nonce, collector.url].join('\n')),
+      Buffer.from([id, nonce, monitor.url].join('\n')),
     ),
   );
   await change('POST /api/browser-keys/{id}/tokens', { nonce, signature }, { id: id! });

@@ -18,7 +18,7 @@ import { afterAll, afterEach, beforeEach, expect, it, vi } from 'vitest';
 
 const data = await tempDir();
 const start = () => startMonitor({ port: 0, data: data.path, spool: 'off', 'shutdown-ms': 0 });
-let collector = await start();
+let monitor = await start();
 let emitter: Emitter;
 
 beforeEach(() => {
@@ -31,7 +31,7 @@ afterEach(async () => {
   vi.unstubAllEnvs();
 });
 afterAll(async () => {
-  await collector.close();
+  await monitor.close();
   await data.remove();
 });
 
@@ -50,16 +50,16 @@ function createEvent(type: string, session: string, more: Partial<AepEvent> = {}
   return { aep: '0.1', id: createId(), type, time, ...from, session, ...more };
 }
 
-/** Answers the open question of a session. Returns what the collector says to that. */
+/** Answers the open question of a session. Returns what the monitor says to that. */
 async function respond(session: Session, answer: JsonObject, token: string) {
   await emitter.flush();
   const [subject = ''] = session.openRequests;
   const more = { subject, cause: subject, capture: 'full', data: { answer } } as const;
-  await using client = connect(collector.url, { token });
+  await using client = connect(monitor.url, { token });
   return await client.command(createEvent('control.attention.respond', session.name, more));
 }
 
-it('a program finds the collector, asks, and gets the decision of the owner', async () => {
+it('a program finds the monitor, asks, and gets the decision of the owner', async () => {
   const session = await openSession();
   const decision = session.ask('Delete the old backups?');
   await respond(session, { option: 'allow' }, await ownerToken());
@@ -83,10 +83,10 @@ it('the agent key is private, and can neither answer, read, become the owner nor
       'aep-version': '0.1',
     };
     const init = { method, headers, body: body === undefined ? null : JSON.stringify(body) };
-    return (await fetch(collector.url + path, init)).status;
+    return (await fetch(monitor.url + path, init)).status;
   };
   const call = { session_id: 'of-hooks', hook_event_name: 'SessionStart' };
-  await fetchAsHook(`${collector.url}/hooks/claude-code`, { body: JSON.stringify(call) });
+  await fetchAsHook(`${monitor.url}/hooks/claude-code`, { body: JSON.stringify(call) });
   const forged = createEvent('run.started', 'of-hooks', { seq: 9, run: 'r' });
   expect({
     read: await request('GET', '/api/sessions'),
@@ -103,29 +103,29 @@ it('the agent key is private, and can neither answer, read, become the owner nor
   expect(await decision).toEqual({ outcome: 'dismissed' });
 });
 
-it('a question can be answered after the collector has restarted on another port', async () => {
+it('a question can be answered after the monitor has restarted on another port', async () => {
   const session = await openSession();
   const decision = session.ask({ prompt: 'Which branch?', kind: 'input' });
   await emitter.flush();
-  await collector.close();
-  collector = await start();
+  await monitor.close();
+  monitor = await start();
 
   const token = await ownerToken();
   await expect.poll(() => respond(session, { text: 'main' }, token)).toEqual({ type: 'sent' });
   expect(await decision).toEqual({ outcome: 'answered', text: 'main' });
 });
 
-it('a program sends the real text of its question again after the collector has restarted', async () => {
+it('a program sends the real text of its question again after the monitor has restarted', async () => {
   const session = await openSession();
   const decision = session.ask('Refund kim@example.com?');
   const read = async () => {
     const query = `session=${session.name}&event=${session.openRequests[0]}`;
     const headers = { authorization: `Bearer ${await ownerToken()}` };
-    return (await fetch(`${collector.url}/api/preview?${query}`, { headers })).text();
+    return (await fetch(`${monitor.url}/api/preview?${query}`, { headers })).text();
   };
   await expect.poll(read).toContain('kim@example.com');
-  await collector.close();
-  collector = await start();
+  await monitor.close();
+  monitor = await start();
 
   await expect.poll(read).toContain('kim@example.com');
   const token = await ownerToken();
@@ -155,7 +155,7 @@ async function findProblem(): Promise<string | undefined> {
   return (await emitter.flush({ timeoutMs: 0 })).issue?.detail;
 }
 
-it('a program sends nothing to another user who listens on the port of a crashed collector', async () => {
+it('a program sends nothing to another user who listens on the port of a crashed monitor', async () => {
   const seen: string[] = [];
   await using stranger = createServer((request, response) => {
     seen.push(`${request.url?.split('?')[0]} ${request.headers.authorization}`);
@@ -173,7 +173,7 @@ it('a program sends nothing to another user who listens on the port of a crashed
   }
 });
 
-it('the emitter says who creates which token if AEP_URL names another collector', async () => {
+it('the emitter says who creates which token if AEP_URL names another monitor', async () => {
   vi.stubEnv('AEP_URL', 'https://team.invalid');
   expect(await findProblem()).toMatch(/needs AEP_TOKEN.*owner.*aep access create-token/);
 });

@@ -9,7 +9,7 @@ import { expect, it } from 'vitest';
 
 const { text } = createRedactor();
 
-it('redaction removes the keys that a collector creates, wherever they appear', () => {
+it('redaction removes the keys that a monitor creates, wherever they appear', () => {
   // Sign-in codes are the shortest.
   for (const secret of [createSecret(), createSecret(16)]) {
     expect(text(`try ${secret} now`)).toBe('try [REDACTED:secret] now');

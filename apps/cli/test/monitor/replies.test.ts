@@ -15,16 +15,16 @@ const READ = 'GET /api/sessions/{sessionId}/replies';
 const SEND = 'POST /api/sessions/{sessionId}/replies';
 const body = { id: 'reply-one', text: 'Ship it', turn: 0, after: null } as const;
 
-/** Starts a collector with one idle session of OpenCode. */
+/** Starts a monitor with one idle session of OpenCode. */
 async function start(settings: MonitorSettings) {
   const dir = await tempDir();
-  const collector = await startMonitor({ port: 0, data: dir.path, ...settings });
+  const monitor = await startMonitor({ port: 0, data: dir.path, ...settings });
   onTestFinished(async () => {
-    await collector.close();
+    await monitor.close();
     await dir.remove();
   });
-  const { url } = collector;
-  const owner = await asOwner(collector);
+  const { url } = monitor;
+  const owner = await asOwner(monitor);
   const post = (type: string, text: string) =>
     fetchAsHook(`${url}/hooks/opencode`, {
       method: 'POST',

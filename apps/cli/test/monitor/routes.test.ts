@@ -8,11 +8,11 @@ import { recordsOf } from './spool-support.js';
 import { ndjson, post, readReplay } from './support.js';
 
 let dir: Awaited<ReturnType<typeof tempDir>>;
-let collector: Monitor;
+let monitor: Monitor;
 
 beforeAll(async () => {
   dir = await tempDir();
-  collector = await startMonitor({
+  monitor = await startMonitor({
     port: 0,
     data: dir.path,
     'max-batch': 50,
@@ -22,12 +22,12 @@ beforeAll(async () => {
 });
 
 afterAll(async () => {
-  await collector.close();
+  await monitor.close();
   await dir.remove();
 });
 
 const hook = (body: unknown): Promise<Response> =>
-  fetch(`${collector.url}/hooks/claude-code`, {
+  fetch(`${monitor.url}/hooks/claude-code`, {
     method: 'POST',
     body: typeof body === 'string' ? body : JSON.stringify(body),
     headers: { 'content-type': 'application/json' },
@@ -42,13 +42,13 @@ describe('records of hooks', () => {
     body: string | Uint8Array,
     headers: Readonly<Record<string, string>> = {},
   ): Promise<Response> =>
-    fetch(`${collector.url}/hooks/claude-code`, {
+    fetch(`${monitor.url}/hooks/claude-code`, {
       method: 'POST',
       body: body as string,
       headers: { 'content-type': 'application/x-ndjson', ...headers },
     });
 
-  it('collector accepts a batch of hook records, and ignores it the second time', async () => {
+  it('monitor accepts a batch of hook records, and ignores it the second time', async () => {
     const body = records('n1').join('\n');
     const first = await send(body);
     expect([first.status, await first.json()]).toEqual([
@@ -61,11 +61,11 @@ describe('records of hooks', () => {
     });
     expect(await second.json()).toEqual({ accepted: 0, known: 3, refused: [] });
     expect(
-      (await readReplay(collector.url, { from: 'all', filter: '{"session":"n1"}' })).data,
+      (await readReplay(monitor.url, { from: 'all', filter: '{"session":"n1"}' })).data,
     ).toHaveLength(3);
   });
 
-  it('collector rejects invalid hook records by line, and stores the others', async () => {
+  it('monitor rejects invalid hook records by line, and stores the others', async () => {
     const [first = '', second = ''] = records('n2');
     const response = await send(
       [first, '{"v":1,', '{"v":1,"hook":"Stop","prompt":"content"}', '', second].join('\n'),
@@ -90,7 +90,7 @@ describe('records of hooks', () => {
     ['more bytes than a body may have', 'x'.repeat(70_000), 413, 'too-large'],
     ['what is no UTF-8', new Uint8Array([0x7b, 0xff, 0x7d]), 400, 'invalid-payload'],
   ])(
-    'collector rejects a whole batch of hook records if there are %s',
+    'monitor rejects a whole batch of hook records if there are %s',
     async (_, body, status, code) => {
       const response = await send(body);
       expect([response.status, ((await response.json()) as { error: string }).error]).toEqual([
@@ -102,7 +102,7 @@ describe('records of hooks', () => {
 
   it('a hook call with a key is stored once', async () => {
     const call = (key: string): Promise<Response> =>
-      fetch(`${collector.url}/hooks/claude-code`, {
+      fetch(`${monitor.url}/hooks/claude-code`, {
         method: 'POST',
         body: '{"session_id":"n3","hook_event_name":"SessionStart"}',
         headers: { 'content-type': 'application/json', 'idempotency-key': key },
@@ -128,7 +128,7 @@ describe('records of hooks', () => {
 });
 
 describe('hooks', () => {
-  it('collector stores the Events of a hook call, and answers with their number', async () => {
+  it('monitor stores the Events of a hook call, and answers with their number', async () => {
     const response = await hook({
       session_id: 'h1',
       hook_event_name: 'SessionStart',
@@ -136,7 +136,7 @@ describe('hooks', () => {
     });
     expect([response.status, await response.json()]).toEqual([202, { accepted: 1 }]);
     expect(
-      (await readReplay(collector.url, { from: 'all', filter: '{"session":"h1"}' })).data,
+      (await readReplay(monitor.url, { from: 'all', filter: '{"session":"h1"}' })).data,
     ).toHaveLength(1);
   });
 
@@ -152,7 +152,7 @@ describe('hooks', () => {
         }),
       ),
     );
-    const { data } = await readReplay(collector.url, { from: 'all', filter: '{"session":"h2"}' });
+    const { data } = await readReplay(monitor.url, { from: 'all', filter: '{"session":"h2"}' });
     expect(data.map((text) => (JSON.parse(text) as { seq: number }).seq)).toEqual(
       Array.from({ length: 30 }, (_, n) => n),
     );
@@ -163,7 +163,7 @@ describe('hooks', () => {
     ['no payload', '[]', 400, 'invalid-payload'],
     ['nothing', '', 400, 'invalid-payload'],
     ['too much', JSON.stringify({ session_id: 's', pad: 'x'.repeat(70_000) }), 413, 'too-large'],
-  ])('collector rejects %s', async (_, body, status, code) => {
+  ])('monitor rejects %s', async (_, body, status, code) => {
     const response = await hook(body);
     expect([response.status, (await response.json()) as object]).toEqual([
       status,
@@ -171,23 +171,23 @@ describe('hooks', () => {
     ]);
   });
 
-  it('collector accepts a call with a deep value, without that value', async () => {
+  it('monitor accepts a call with a deep value, without that value', async () => {
     const deep = `${'['.repeat(20_000)}${']'.repeat(20_000)}`;
     const call = '"session_id":"deep","hook_event_name":"PreToolUse","tool_name":"t"';
     expect((await hook(`{${call},"tool_input":${deep}}`)).status).toBe(202);
-    const { data } = await readReplay(collector.url, { from: 'all', filter: '{"session":"deep"}' });
+    const { data } = await readReplay(monitor.url, { from: 'all', filter: '{"session":"deep"}' });
     expect(data).toEqual([expect.not.stringContaining('[[')]);
   });
 
-  it('collector rejects an agent for which it has no adapter', async () => {
+  it('monitor rejects an agent for which it has no adapter', async () => {
     for (const agent of ['other', '__proto__', 'constructor']) {
       expect(
-        (await fetch(`${collector.url}/hooks/${agent}`, { method: 'POST', body: '{}' })).status,
+        (await fetch(`${monitor.url}/hooks/${agent}`, { method: 'POST', body: '{}' })).status,
       ).toBe(404);
     }
   });
 
-  it('collector accepts a hook call with half a character that the agent cut off', async () => {
+  it('monitor accepts a hook call with half a character that the agent cut off', async () => {
     expect(
       (
         await hook(
@@ -199,9 +199,9 @@ describe('hooks', () => {
 });
 
 it.each(['text/plain', 'application/x-www-form-urlencoded', 'multipart/form-data; boundary=x', ''])(
-  'collector rejects a hook call of type %j, which a web page could send',
+  'monitor rejects a hook call of type %j, which a web page could send',
   async (type) => {
-    const response = await fetch(`${collector.url}/hooks/claude-code`, {
+    const response = await fetch(`${monitor.url}/hooks/claude-code`, {
       method: 'POST',
       body: new Blob(['{"session_id":"form","hook_event_name":"SessionStart","source":"startup"}']),
       headers: type === '' ? {} : { 'content-type': type },
@@ -213,7 +213,7 @@ it.each(['text/plain', 'application/x-www-form-urlencoded', 'multipart/form-data
   },
 );
 
-it('collector stores hook calls and records only up to its capture level [B-185]', async () => {
+it('monitor stores hook calls and records only up to its capture level [B-185]', async () => {
   await using data = await tempDir();
   const strict = await startMonitor({ port: 0, data: data.path, capture: 'none' });
   const send = (body: string, type: string): Promise<Response> =>
@@ -239,13 +239,13 @@ it('collector stores hook calls and records only up to its capture level [B-185]
 
 it('the list of agents has the state of their hook calls', async () => {
   const send = (body: string, type: string) =>
-    fetch(`${collector.url}/hooks/codex`, {
+    fetch(`${monitor.url}/hooks/codex`, {
       method: 'POST',
       body,
       headers: { 'content-type': `application/${type}` },
     });
   const state = async () => {
-    const { agents } = (await (await fetch(`${collector.url}/api/agents`)).json()) as {
+    const { agents } = (await (await fetch(`${monitor.url}/api/agents`)).json()) as {
       agents: { agent: string; hooks: object }[];
     };
     return agents.find(({ agent }) => agent === 'codex')?.hooks;
@@ -266,8 +266,8 @@ it('the list of agents has the state of their hook calls', async () => {
 });
 
 describe('health', () => {
-  it('the health route reports that the collector runs', async () => {
-    const response = await fetch(`${collector.url}/healthz`);
+  it('the health route reports that the monitor runs', async () => {
+    const response = await fetch(`${monitor.url}/healthz`);
     expect([response.status, await response.json()]).toEqual([
       200,
       expect.objectContaining({ status: 'ok' }),
@@ -336,13 +336,13 @@ describe('a rejected batch', () => {
   it.each(REFUSED)(
     'a request with %s is rejected, and nothing is stored',
     async (_, body, headers, status, code) => {
-      const response = await post(collector.url, body(), headers);
+      const response = await post(monitor.url, body(), headers);
       expect(response.status).toBe(status);
       const answer = (await response.json()) as { error?: string; versions?: string[] };
       if (code !== undefined) expect(answer.error).toBe(code);
       else expect(answer.error ?? answer.versions).toBeDefined();
       expect(
-        (await readReplay(collector.url, { from: 'all', filter: '{"session":"refused"}' })).data,
+        (await readReplay(monitor.url, { from: 'all', filter: '{"session":"refused"}' })).data,
       ).toEqual([]);
     },
   );
@@ -373,19 +373,19 @@ describe('odd requests', () => {
   it.each(heads.map((head) => [head.slice(0, 60), head] as const))(
     'unusual requests get an ordinary status: %j',
     async (_, head) => {
-      const client = await rawClient(collector.port);
+      const client = await rawClient(monitor.port);
       client.write(head.replace('\r\n\r\n', '\r\nConnection: close\r\n\r\n'));
       client.end();
       expect(await client.closed()).toMatch(/^(HTTP\/1\.1 4\d\d |$)/);
-      expect((await fetch(`${collector.url}/healthz`)).status).toBe(200);
+      expect((await fetch(`${monitor.url}/healthz`)).status).toBe(200);
     },
   );
 
   it('404 and 405 are JSON with a code', async () => {
-    expect(await (await fetch(`${collector.url}/nothing`)).json()).toMatchObject({
+    expect(await (await fetch(`${monitor.url}/nothing`)).json()).toMatchObject({
       error: 'not-found',
     });
-    const response = await fetch(`${collector.url}/healthz`, { method: 'DELETE' });
+    const response = await fetch(`${monitor.url}/healthz`, { method: 'DELETE' });
     expect([response.status, response.headers.get('allow'), await response.json()]).toEqual([
       405,
       'GET, HEAD',

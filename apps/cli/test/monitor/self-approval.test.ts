@@ -26,14 +26,14 @@ needs('Unix sockets');
 const dir = await tempDir();
 const file = ownerTokenFile(dir.path);
 await addToken(dir.file('tokens'), { name: 'phone', token: createToken(), scopes: ['control'] });
-const collector = await startMonitor({ port: 0, data: dir.path, capture: 'redacted' });
-const { url } = collector;
+const monitor = await startMonitor({ port: 0, data: dir.path, capture: 'redacted' });
+const { url } = monitor;
 const fileToken = (await readOwnerToken(file))?.token ?? '';
 const ownerToken = (await proveOwner(file))?.token ?? '';
 const owner = createClient({ url, token: ownerToken });
 
 afterAll(async () => {
-  await collector.close();
+  await monitor.close();
   await dir.remove();
 });
 
@@ -82,7 +82,7 @@ it('nothing that an agent can read lets it allow its own prompt, while its owner
 
   const secrets = new Set([...(await findSecrets(dir.path)), ...(await findSecrets(homedir()))]);
   expect(secrets).toContain(fileToken);
-  const agentKey = await readFile(join(collector.data, 'hook/agent-key'), 'utf8');
+  const agentKey = await readFile(join(monitor.data, 'hook/agent-key'), 'utf8');
   const knownTokens = new Map([
     [fileToken, '403 proof-needed'],
     [(JSON.parse(agentKey) as { token: string }).token, '403 insufficient-scope'],

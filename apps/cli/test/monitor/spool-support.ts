@@ -51,7 +51,7 @@ export function storiesIn(events: readonly AepEvent[]): Map<string, string[]> {
   return stories;
 }
 
-/** All that a collector keeps. */
+/** All that a monitor keeps. */
 export async function keptBy(url: string): Promise<AepEvent[]> {
   return (await readReplay(url)).data.map((text) => JSON.parse(text) as AepEvent);
 }

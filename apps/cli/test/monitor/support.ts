@@ -5,16 +5,16 @@ import type { WireEvent } from '@aepkit/envelope';
 import { ownerTokenFile } from '@aepkit/history/storage/data-folder';
 import { type Launched, launchNode } from '@aepkit/testkit';
 
-export interface RunningCollector {
+export interface RunningMonitor {
   readonly process: Launched;
   readonly url: string;
   readonly port: number;
 }
 
-/** Starts the built collector as a process of its own. */
-export async function launchCollector(
+/** Starts the built monitor as a process of its own. */
+export async function launchMonitor(
   flags: Readonly<Record<string, string>>,
-): Promise<RunningCollector> {
+): Promise<RunningMonitor> {
   const script = fileURLToPath(new URL('../fixtures/run-monitor.mjs', import.meta.url));
   const process = launchNode(script, {
     args: [JSON.stringify({ port: '0', 'log-level': 'error', ...flags })],
@@ -35,7 +35,7 @@ export function post(
   });
 }
 
-/** Returns the header with which a request comes from the owner of a collector. */
+/** Returns the header with which a request comes from the owner of a monitor. */
 export async function asOwner({
   data,
 }: {

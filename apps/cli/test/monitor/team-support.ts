@@ -65,7 +65,7 @@ export async function startTeam(values: Partial<MonitorValues> = {}) {
     return [name, scopes, tokenOf(name as Member), ...limits].join(' ');
   });
   writeFileSync(dir.file('tokens'), lines.join('\n'), { mode: 0o600 });
-  const collector = await startMonitor({
+  const monitor = await startMonitor({
     port: 0,
     data: dir.file('data'),
     spool: 'off',
@@ -73,8 +73,8 @@ export async function startTeam(values: Partial<MonitorValues> = {}) {
     'token-file': dir.file('tokens'),
     ...values,
   });
-  const { url } = collector;
-  const ownerToken = (await asOwner(collector)).authorization.slice('Bearer '.length);
+  const { url } = monitor;
+  const ownerToken = (await asOwner(monitor)).authorization.slice('Bearer '.length);
   const api = (name: Member) => createClient({ url, token: tokenOf(name) });
 
   return {
@@ -84,7 +84,7 @@ export async function startTeam(values: Partial<MonitorValues> = {}) {
     owner: createClient({ url, token: ownerToken }),
     send: (name: Member, ...events: WireEvent[]) => post(url, ndjson(events), as(name)),
 
-    /** Returns the id that the collector has given to a session. */
+    /** Returns the id that the monitor has given to a session. */
     async idOf(session: string): Promise<number> {
       const { sessions } = await api('lead').call('GET /api/sessions', { prefix: session });
       return sessions[0]?.sessionId ?? 0;
@@ -122,7 +122,7 @@ export async function startTeam(values: Partial<MonitorValues> = {}) {
     },
 
     async close(): Promise<void> {
-      await collector.close();
+      await monitor.close();
       await dir.remove();
     },
   };

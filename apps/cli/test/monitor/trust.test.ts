@@ -19,7 +19,7 @@ async function status(port: number, head: string): Promise<number> {
 
 describe('without a token', () => {
   it.each(['0.0.0.0', '::', '192.0.2.1'])(
-    'a collector without a token does not listen on %s [B-172]',
+    'a monitor without a token does not listen on %s [B-172]',
     async (host) => {
       await using dir = await tempDir();
       await expect(startMonitor({ host, port: 0, data: dir.path })).rejects.toMatchObject({
@@ -29,9 +29,9 @@ describe('without a token', () => {
     },
   );
 
-  it('a collector without a token answers no page of another site and no request of a proxy, on every route', async () => {
+  it('a monitor without a token answers no page of another site and no request of a proxy, on every route', async () => {
     await using dir = await tempDir();
-    const collector = await startMonitor({ port: 0, data: dir.path });
+    const monitor = await startMonitor({ port: 0, data: dir.path });
     const routes = [
       'GET /events',
       'POST /events',
@@ -52,41 +52,41 @@ describe('without a token', () => {
       for (const header of headers) {
         expect(
           await status(
-            collector.port,
-            `${route} HTTP/1.1\r\nHost: localhost:${collector.port}\r\n${header}\r\nContent-Length: 0\r\n\r\n`,
+            monitor.port,
+            `${route} HTTP/1.1\r\nHost: localhost:${monitor.port}\r\n${header}\r\nContent-Length: 0\r\n\r\n`,
           ),
           `${route} ${header}`,
         ).toBe(403);
       }
       expect(
         await status(
-          collector.port,
+          monitor.port,
           `${route} HTTP/1.1\r\nHost: evil.example\r\nContent-Length: 0\r\n\r\n`,
         ),
         route,
       ).toBeGreaterThanOrEqual(400);
     }
-    await collector.close();
+    await monitor.close();
   });
 });
 
 it('an error names no port if the system has chosen it', async () => {
   await using dir = await tempDir();
-  const collector = await startMonitor({ port: 0, data: dir.path });
-  const client = await rawClient(collector.port);
+  const monitor = await startMonitor({ port: 0, data: dir.path });
+  const client = await rawClient(monitor.port);
   client.write('GET /api/sessions HTTP/1.1\r\nHost: evil.example\r\nConnection: close\r\n\r\n');
   const answer = await client.closed();
   expect(answer).toContain('127.0.0.1');
   expect(answer).not.toContain('127.0.0.1:0');
-  await collector.close();
+  await monitor.close();
 });
 
-describe('a collector with a token', () => {
-  it('collector requires its token on every route except discovery and health, and only the stream accepts it outside a header [B-173, B-174]', async () => {
+describe('a monitor with a token', () => {
+  it('monitor requires its token on every route except discovery and health, and only the stream accepts it outside a header [B-173, B-174]', async () => {
     await using dir = await tempDir();
-    const collector = await startMonitor({ port: 0, data: dir.path, token: TOKEN });
+    const monitor = await startMonitor({ port: 0, data: dir.path, token: TOKEN });
     const at = (path: string, init: RequestInit = {}): Promise<number> =>
-      fetch(`${collector.url}${path}`, init).then(async (response) => {
+      fetch(`${monitor.url}${path}`, init).then(async (response) => {
         await response.body?.cancel();
         return response.status;
       });
@@ -96,49 +96,49 @@ describe('a collector with a token', () => {
       expect(await at(path, bearer), path).toBe(200);
     }
     expect(await at('/hooks/claude-code', { method: 'POST', body: '{}' })).toBe(401);
-    expect((await post(collector.url, 'x')).status).toBe(401);
+    expect((await post(monitor.url, 'x')).status).toBe(401);
     expect(await at('/events')).toBe(200);
     expect(await at('/healthz')).toBe(200);
     expect(await at(`/stream?access_token=${TOKEN}`)).toBe(200);
     expect(await at(`/api/sessions?access_token=${TOKEN}`)).toBe(401);
     expect(
       (
-        await fetch(`${collector.url}/events?access_token=${TOKEN}`, {
+        await fetch(`${monitor.url}/events?access_token=${TOKEN}`, {
           method: 'POST',
           headers: { 'aep-version': '0.1' },
           body: 'x',
         })
       ).status,
     ).toBe(401);
-    await collector.close();
+    await monitor.close();
   });
 
-  it('collector never writes its token to any output [B-175]', async () => {
+  it('monitor never writes its token to any output [B-175]', async () => {
     await using dir = await tempDir();
     const lines: string[] = [];
     const log = (info: object, message: string): void =>
       void lines.push(JSON.stringify(info) + message);
-    const collector = await startMonitor(
+    const monitor = await startMonitor(
       { port: 0, data: dir.path, token: TOKEN, 'query-tokens': false },
       { logger: { info: log, warn: log, error: log, debug: log } },
     );
     const answers: string[] = [];
     for (const path of ['stream', 'events', 'api/sessions', 'nothing', 'hooks/claude-code']) {
       for (const method of ['GET', 'POST']) {
-        const response = await fetch(`${collector.url}/${path}?access_token=${TOKEN}`, {
+        const response = await fetch(`${monitor.url}/${path}?access_token=${TOKEN}`, {
           method,
           headers: { authorization: `Basic ${TOKEN}` },
         });
         answers.push(await response.text(), JSON.stringify([...response.headers]));
       }
     }
-    answers.push(JSON.stringify(collector.stats()));
-    await collector.close();
+    answers.push(JSON.stringify(monitor.stats()));
+    await monitor.close();
     expect([...lines, ...answers].filter((text) => text.includes(TOKEN))).toEqual([]);
     expect(lines.length).toBeGreaterThan(0);
   });
 
-  it('collector reads token files that only their owner can read', async () => {
+  it('monitor reads token files that only their owner can read', async () => {
     needs('file modes');
     await using dir = await tempDir();
     await writeFile(dir.file('tokens'), '');

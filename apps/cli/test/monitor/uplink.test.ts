@@ -15,9 +15,9 @@ it('a person at the central collector answers the permission prompt of an agent 
   onTestFinished(dir.remove);
   async function start(name: string, settings: MonitorSettings) {
     const common = { port: 0, data: dir.file(name), spool: 'off', 'shutdown-ms': 50 };
-    const collector = await startMonitor({ ...common, ...settings });
-    onTestFinished(() => collector.close());
-    return { url: collector.url, ...(await asOwner(collector)) };
+    const monitor = await startMonitor({ ...common, ...settings });
+    onTestFinished(() => monitor.close());
+    return { url: monitor.url, ...(await asOwner(monitor)) };
   }
   writeFileSync(dir.file('tokens'), `laptop emit ${TOKEN}\n`, { mode: 0o600 });
   const central = await start('central', { 'token-file': dir.file('tokens') });

@@ -37,7 +37,7 @@ interface LinkOptions {
   readonly filter: JsonObject;
   /** Receives every Event. `isResult` is true if it was caused by a command sent on this link. */
   readonly onEvent?: (wire: WireEvent, isResult: boolean) => void;
-  /** Called if the user's own collector has stopped. The link then stays closed. */
+  /** Called if the user's own server has stopped. The link then stays closed. */
   readonly onStopped?: () => void;
   /** The id of an earlier command to retry. */
   readonly id?: string;
@@ -72,13 +72,13 @@ export async function openLink(
     createId: () => id ?? createId(),
   });
   const opened = Promise.withResolvers<SocketStatus>();
-  const isLocalCollector = (await context.local?.findOwner(endpoint.url)) !== undefined;
+  const isLocalServer = (await context.local?.findOwner(endpoint.url)) !== undefined;
   const client = connect(endpoint.url, {
     token: endpoint.token,
     role: 'consumer',
     onStatus(status) {
       opened.resolve(status);
-      if (isLocalCollector && status.type === 'closed') closeIfStopped().catch(() => undefined);
+      if (isLocalServer && status.type === 'closed') closeIfStopped().catch(() => undefined);
     },
     onRejected: (frame) => {
       dispatcher.refused(frame);
@@ -129,7 +129,7 @@ export async function openLink(
     }
   }
 
-  /** Once the collector has stopped, a reconnect could reach another user on its port. */
+  /** Once the server has stopped, a reconnect could reach another user on its port. */
   async function closeIfStopped(): Promise<void> {
     if ((await context.local?.findOwner(endpoint.url)) !== undefined) return;
     onStopped?.();

@@ -1,5 +1,5 @@
 // A user can have several accounts for one agent, each with its own settings folder. A variable
-// such as `CLAUDE_CONFIG_DIR` selects one, but the collector only sees its own environment.
+// such as `CLAUDE_CONFIG_DIR` selects one, but the monitor only sees its own environment.
 import { createHash } from 'node:crypto';
 import { readdir, readFile } from 'node:fs/promises';
 import { homedir } from 'node:os';
@@ -50,7 +50,7 @@ async function listKnownAccounts(agent: string, layout: Layout): Promise<readonl
 }
 
 /**
- * Saves the account that this process's environment selects, so that the collector reads its
+ * Saves the account that this process's environment selects, so that the monitor reads its
  * transcripts too. Returns the transcript folders that weren't already known.
  */
 export async function rememberAccount(

@@ -117,7 +117,7 @@ async function linkNode(path: string): Promise<void> {
 
 /**
  * Removes only our programs, since a custom data folder's `hook` may contain other files. Running
- * agents keep calling their hooks, which then do nothing and can't restart the collector.
+ * agents keep calling their hooks, which then do nothing and can't restart the monitor.
  */
 export async function removeHookPrograms(folder: string): Promise<void> {
   const plugins = [...AGENTS.keys()].map((name) => `${name}.mjs`);

@@ -130,7 +130,7 @@ async function findMissingPrograms({ name, settings, hooks }: HookContext): Prom
 
   for (const folder of new Set(commands.flatMap(({ folder = [] }) => folder))) {
     if (await programExists(findHookNode(folder))) continue;
-    // The launcher only needs Perl to reach a running collector, but a plugin always needs Node.
+    // The launcher only needs Perl to reach a running monitor, but a plugin always needs Node.
     const when = isPlugin ? '' : ' while the monitor is not running';
     problems.push({
       code: 'missing-program',

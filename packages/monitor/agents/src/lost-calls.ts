@@ -10,7 +10,7 @@ const WEEK_MS = 7 * 86_400_000;
 /** The file has a fixed size, so that it can be updated on a full disk. */
 const FILE_BYTES = 1024;
 
-/** Hook calls that a collector or a hook command could not store. */
+/** Hook calls that a monitor or a hook command could not store. */
 export interface LostCalls {
   readonly count: number;
   /** Time of the last loss, in milliseconds since 1970. */

@@ -18,7 +18,7 @@ const FLUSH_TIMEOUT_MS = 1000;
 
 /**
  * Creates a plugin's host. It pipes calls to a hook command in a separate process, which only exits
- * once it has delivered them all. The agent therefore never waits for the collector or the disk,
+ * once it has delivered them all. The agent therefore never waits for the monitor or the disk,
  * and can exit at any time.
  *
  * @param url the plugin file's URL. It's in the hook folder, next to `aep.mjs` and a link to Node

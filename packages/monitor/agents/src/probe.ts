@@ -25,13 +25,13 @@ export interface ProbeOptions {
   readonly file: string;
   /** Whether that file belongs to a project. */
   readonly isOfProject: boolean;
-  /** The hook folder of the user's collector. */
+  /** The hook folder of the user's monitor. */
   readonly ownFolder: string;
 }
 
 /**
  * Sends a probe through an installed hook, as its agent would. Returns the probe's session id,
- * which the collector reports as `lastProbe` on arrival, or undefined if the hook isn't trusted.
+ * which the monitor reports as `lastProbe` on arrival, or undefined if the hook isn't trusted.
  */
 export async function sendProbe(
   agent: string,
@@ -71,7 +71,7 @@ interface RunOptions {
   readonly shell?: boolean;
 }
 
-/** Never rejects: hooks hide their errors from agents, so only the collector knows the result. */
+/** Never rejects: hooks hide their errors from agents, so only the monitor knows the result. */
 async function run(program: string, args: readonly string[], options: RunOptions): Promise<void> {
   await runProgram(program, args, { ...options, timeoutMs: PROBE_TIMEOUT_MS }).catch(
     () => undefined,

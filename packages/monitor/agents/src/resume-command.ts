@@ -58,7 +58,7 @@ export async function findResume({
 function toPrefix([name, value]: readonly [name: string, value: string | undefined]): string {
   if (process.platform === 'win32') return '';
   if (value === undefined) return `env -u ${name} `;
-  // The collector inherited this variable from a hook, so a project could have set it.
+  // The monitor inherited this variable from a hook, so a project could have set it.
   if (value === process.env[name] && checkPath(value) !== undefined) return '';
   const path = quoteFolder(withTilde(value));
   return path === undefined ? '' : `${name}=${path} `;

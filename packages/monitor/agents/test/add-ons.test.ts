@@ -70,7 +70,7 @@ it('an own status line comes back even if somebody has edited the file meanwhile
   expect(JSON.parse((await read(file)) ?? '')).toEqual({ ...JSON.parse(OWN), model: 'x' });
 });
 
-it('an own status line gets its input and environment without a collector, and without aepkit', async () => {
+it('an own status line gets its input and environment without a monitor, and without aepkit', async () => {
   await write('.claude/settings.json', OWN);
   const { after = '' } = await installAddOn('claude-code', 'status-line', options());
   const { command } = (JSON.parse(after) as { statusLine: { command: string } }).statusLine;

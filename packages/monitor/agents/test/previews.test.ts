@@ -235,7 +235,7 @@ describe('limits and capture levels', () => {
       'preview',
     ],
     ['a lower level', { ceiling: 'metadata' as const }, undefined, 'terminal'],
-  ])('a collector with %s checks a record again', async (_name, options, text, place) => {
+  ])('a monitor with %s checks a record again', async (_name, options, text, place) => {
     const parsed = await pass('ls; reboot', {}, options);
     expect([parsed.blocks?.[0]?.text, parsed.shownIn]).toEqual([text, place]);
   });
@@ -246,7 +246,7 @@ describe('limits and capture levels', () => {
   });
 });
 
-/** Sends the record of a command from a hook command to a collector. */
+/** Sends the record of a command from a hook command to a monitor. */
 async function pass(command: string, changes: object, options?: Partial<AdapterOptions>) {
   const sent = (await create('codex')).read(payload('Bash', { command }), { isWaiting: true });
   const json = JSON.stringify({ ...sent, ...changes });

@@ -7,9 +7,9 @@ export const COMMANDS = {
   Protocol: {
     relay: async (context) => await loadRelayCommand(context, (await context.servers()).relay),
     collector: async (context) =>
-      (await import('./collector/collector.js')).collectorCommand(context, await context.servers()),
+      (await import('./servers/collector.js')).collectorCommand(context, await context.servers()),
     monitor: async (context) =>
-      (await import('./collector/monitor.js')).monitorCommand(context, await context.servers()),
+      (await import('./servers/monitor.js')).monitorCommand(context, await context.servers()),
     ...protocolCommands,
   },
   'Coding agents': {

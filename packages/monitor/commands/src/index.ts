@@ -4,6 +4,6 @@ export {
   isUserOnlyPath,
   scratchRoot,
 } from './client/agent-scope.js';
-export { findLocalCollector } from './client/local-collector.js';
+export { findLocalServer } from './client/local-server.js';
 export { COMMANDS } from './commands.js';
 export { type App, MonitorContext, type Servers } from './context.js';

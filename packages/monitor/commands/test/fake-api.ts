@@ -21,7 +21,7 @@ interface Write {
 }
 
 /**
- * Starts a server that plays the API of a collector. `routes` maps a method and path, such as
+ * Starts a server that plays the API of a monitor. `routes` maps a method and path, such as
  * `GET /api/sessions`, to a function that returns the response. A string is sent as a stream of
  * server-sent events. Anything else gets a 404.
  */

@@ -15,7 +15,7 @@ import { RELAY } from '@aepkit/relay/internal';
 import { buildWire, type EventOverrides } from '@aepkit/testkit';
 import { borrowEnv, cleanEnv } from '@aepkit/testkit/commands';
 
-import { type App, COMMANDS, findLocalCollector, MonitorContext } from '../src/index.js';
+import { type App, COMMANDS, findLocalServer, MonitorContext } from '../src/index.js';
 
 const ANY_USER = { platform: process.platform, env: {}, home: resolve('/home') };
 
@@ -49,7 +49,7 @@ const APP: App = {
   mayRun: () => true,
 };
 
-export const createContext = (host: Host) => new MonitorContext(host, APP, findLocalCollector);
+export const createContext = (host: Host) => new MonitorContext(host, APP, findLocalServer);
 
 const PROGRAM = { commands: COMMANDS };
 
@@ -74,26 +74,26 @@ export function aepIn(home: string, shared: Host['env'] = {}) {
   };
 }
 
-export type TestCollector = Awaited<ReturnType<typeof startCollector>>;
+export type TestMonitor = Awaited<ReturnType<typeof startMonitor>>;
 
 /**
- * Starts the user's collector in this process. Don't run commands that stop it: they would signal
+ * Starts the user's monitor in this process. Don't run commands that stop it: they would signal
  * the test itself.
  */
-export async function startCollector({ home }: Aep, settings: MonitorSettings = {}) {
+export async function startMonitor({ home }: Aep, settings: MonitorSettings = {}) {
   const borrowed = borrowEnv(cleanEnv(home));
   const sources = { env: borrowed.env, userConfig: settingsFile() };
-  const collector = await start(
+  const monitor = await start(
     { port: 0, 'shutdown-ms': 0, ...settings },
     { program: { sources, hookCommand, main } },
   );
   let closed: Promise<void> | undefined;
-  const close = () => (closed ??= collector.close().finally(() => borrowed[Symbol.dispose]()));
-  return { url: collector.url, port: String(collector.port), close, [Symbol.asyncDispose]: close };
+  const close = () => (closed ??= monitor.close().finally(() => borrowed[Symbol.dispose]()));
+  return { url: monitor.url, port: String(monitor.port), close, [Symbol.asyncDispose]: close };
 }
 
 /** Stores the Events of one session, each with its text, in this order. */
-export async function postEvents({ url }: TestCollector, events: readonly EventOverrides[]) {
+export async function postEvents({ url }: TestMonitor, events: readonly EventOverrides[]) {
   const common = { capture: 'redacted', run: 'r1', time: new Date().toISOString() };
   const response = await fetch(`${url}/events`, {
     method: 'POST',

@@ -48,7 +48,7 @@ process.once('exit', useThrowawayHome());
 const [kept] = args;
 const isEmpty = kept === undefined || !existsSync(kept);
 const data = kept ?? mkdtempSync(join(tmpdir(), 'aepkit-page-'));
-const collector = await startMonitor(
+const monitor = await startMonitor(
   { port: 0, data, spool: 'off', 'shutdown-ms': 100 },
   { page: consoleFolder() },
 );
@@ -121,7 +121,7 @@ function talk(session) {
 async function measureConversation(page, session) {
   const opens = [];
   for (let round = 0; round < ROUNDS; round += 1) {
-    await page.goto(`${collector.url}/`);
+    await page.goto(`${monitor.url}/`);
     await page.getByText(`of ${session}`).waitFor();
     opens.push(
       await page.evaluate(`(async () => {
@@ -166,7 +166,7 @@ async function measureConversation(page, session) {
 
 async function send(lines) {
   for (let at = 0; at < lines.length; at += 500) {
-    const response = await fetch(`${collector.url}/events`, {
+    const response = await fetch(`${monitor.url}/events`, {
       method: 'POST',
       headers,
       body: `${lines.slice(at, at + 500).join('\n')}\n`,
@@ -178,7 +178,7 @@ async function send(lines) {
 const owner = await proveOwner(ownerTokenFile(data));
 const get = async (route) =>
   (
-    await fetch(`${collector.url}/api/${route}`, {
+    await fetch(`${monitor.url}/api/${route}`, {
       headers: { authorization: `Bearer ${owner.token}` },
     })
   ).json();
@@ -197,7 +197,7 @@ if (isEmpty) {
     await pause(size(5000, 50));
   }
   if (kept !== undefined) {
-    await collector.close();
+    await monitor.close();
     process.exit(0);
   }
 }
@@ -248,14 +248,14 @@ try {
   const blanks = [];
   for (let round = 0; round < ROUNDS; round += 1) {
     const blank = await context.newPage();
-    await blank.goto(`${collector.url}/assets/icon.svg`);
+    await blank.goto(`${monitor.url}/assets/icon.svg`);
     blanks.push(await blank.evaluate('performance.getEntriesByType("navigation")[0].loadEventEnd'));
     await blank.close();
     const page = await context.newPage();
     await page.addInitScript(
       `new MutationObserver(() => { if (globalThis.firstRows === undefined && document.querySelectorAll('[data-row]').length >= 8) firstRows = performance.now(); }).observe(document, { childList: true, subtree: true })`,
     );
-    await page.goto(`${collector.url}/`);
+    await page.goto(`${monitor.url}/`);
     await page.waitForFunction(() => globalThis.firstRows !== undefined, undefined, {
       polling: 20,
     });
@@ -282,7 +282,7 @@ try {
   await measureConversation(page, `talk${start}`);
   const opens = [];
   for (let round = 0; round < ROUNDS; round += 1) {
-    await page.goto(`${collector.url}/`);
+    await page.goto(`${monitor.url}/`);
     await page.getByText('Step 0 of long').waitFor();
     opens.push(
       await page.evaluate(`(async () => {
@@ -341,7 +341,7 @@ try {
   });
 } finally {
   await browser.close();
-  await collector.close();
+  await monitor.close();
   if (kept === undefined) rmSync(data, { recursive: true });
 }
 done();

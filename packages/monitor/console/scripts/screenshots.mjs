@@ -39,12 +39,12 @@ const program = {
   hookCommand: import.meta.filename,
   main: '/aep.js',
 };
-const collector = await startMonitor(
+const monitor = await startMonitor(
   { port: 0, data, spool: 'off', 'shutdown-ms': 100 },
   { program, page: consoleFolder() },
 );
 const owner = await proveOwner(ownerTokenFile(data));
-const api = createClient({ url: collector.url, token: owner.token });
+const api = createClient({ url: monitor.url, token: owner.token });
 const authorization = `Bearer ${owner.token}`;
 // In this time zone it's always 14:03, which is 843 minutes after midnight.
 const page = await browser.newPage({
@@ -59,7 +59,7 @@ async function importEvents(events) {
   for (let at = 0; at < events.length; at += 100) {
     const lines = events.slice(at, at + 100).map((event) => `${JSON.stringify(event)}\n`);
     const init = { method: 'POST', headers, body: lines.join('') };
-    const response = await fetch(`${collector.url}/api/import/events`, init);
+    const response = await fetch(`${monitor.url}/api/import/events`, init);
     if (!response.ok) throw new Error(await response.text());
   }
 }
@@ -67,7 +67,7 @@ async function importEvents(events) {
 /** Only a request that comes through a hook has a preview, and so a diff. */
 async function askToEdit() {
   const hook = (name, members) =>
-    fetchAsHook(`${collector.url}/hooks/claude-code`, {
+    fetchAsHook(`${monitor.url}/hooks/claude-code`, {
       method: 'POST',
       headers: { authorization, 'content-type': 'application/json', 'aep-hold': '3600000' },
       body: JSON.stringify({
@@ -100,7 +100,7 @@ async function take(view, path, text, prepare) {
   if (only.length > 0 && !only.includes(view)) return;
   for (const screen of SCREENS) {
     await page.setViewportSize(screen);
-    if (path !== undefined) await page.goto(collector.url + path);
+    if (path !== undefined) await page.goto(monitor.url + path);
     await page.getByText(text).first().waitFor({ state: 'attached' });
     await prepare?.();
     await page.mouse.move(0, 0);
@@ -161,12 +161,12 @@ try {
   }
   await importEvents(['b2', 'd4'].flatMap((id) => withoutText(events, id)));
   await take('without-text', await pathOf('bare-d4'), 'Turn 1');
-  await page.goto(collector.url);
+  await page.goto(monitor.url);
   await page.getByText('Your turn').waitFor();
-  await collector.close();
+  await monitor.close();
   await take('offline', undefined, 'Reconnecting');
 } finally {
   await browser.close();
-  await collector.close();
+  await monitor.close();
   rmSync(data, { recursive: true });
 }

@@ -51,7 +51,7 @@ const PAGE = {
   },
 };
 
-/** The page with another entry, which runs the collector's history routes in the browser. */
+/** The page with another entry, which runs the monitor's history routes in the browser. */
 const DEMO = {
   ...PAGE,
   plugins: [
@@ -122,7 +122,7 @@ function writeNestedPage() {
 }
 
 /**
- * Writes compressed copies, which the collector sends to browsers that accept them. Their
+ * Writes compressed copies, which the monitor sends to browsers that accept them. Their
  * extensions are values of `Content-Encoding`.
  */
 function compress() {

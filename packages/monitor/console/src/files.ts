@@ -1,4 +1,4 @@
-// The Node entry point, used by the collector to serve the page and by `aep` to export sessions.
+// The Node entry point, used by the monitor to serve the page and by `aep` to export sessions.
 import { fileURLToPath } from 'node:url';
 
 import type { Client } from '@aepkit/model/api/client';
@@ -14,7 +14,7 @@ export function consoleFolder(): string {
 
 /**
  * Renders a session's conversation, changes and calls as a standalone HTML document. It has no
- * scripts or external resources, so it opens without a collector.
+ * scripts or external resources, so it opens without a monitor.
  *
  * @param selection set `turn` to export a single turn instead of the whole session
  * @throws ApiError if the session can't be loaded

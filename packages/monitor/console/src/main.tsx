@@ -1,7 +1,7 @@
 import { startPage } from './app/start.js';
-import { connectToCollector } from './data/collector.js';
+import { connectToMonitor } from './data/monitor.js';
 
-const { source, ready } = connectToCollector();
+const { source, ready } = connectToMonitor();
 // With a top-level `await`, the bundler would split this script in two.
 void startPage(source, ready).then(async () => {
   if (location.protocol !== 'https:' || !source.isPaired()) return;

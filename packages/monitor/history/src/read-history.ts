@@ -19,7 +19,7 @@ import { listSenders } from './senders.js';
 import { listChanges, listRows, listSessions } from './session-queries.js';
 import { scanNotableCalls, scanUsage } from './trend-queries.js';
 
-/** Derive in short steps, with pauses that let a running collector commit. */
+/** Derive in short steps, with pauses that let a running monitor commit. */
 const STEP_MS = 20;
 const PAUSE_MS = 10;
 

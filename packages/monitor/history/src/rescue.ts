@@ -28,7 +28,7 @@ const LAST_OFFSETS = [
   'SELECT max(last_offset) FROM damaged.sessions',
   'SELECT max(last_offset) FROM damaged.deleted',
   'SELECT max(lastOffset, activities) FROM damaged.state',
-  // How far Events have been forwarded to another collector.
+  // How far Events have been forwarded to another monitor.
   "SELECT max(value) FROM main.checkpoints WHERE name GLOB 'sent to *'",
 ];
 

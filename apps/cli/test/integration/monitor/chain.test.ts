@@ -4,7 +4,7 @@ import { expect, it } from 'vitest';
 
 import { ndjson, post, readLive, readReplay } from '../../monitor/support.js';
 
-it('a collector stores the Events of another one byte for byte, and gets none twice after a restart [E-002]', async () => {
+it('a monitor stores the Events of another one byte for byte, and gets none twice after a restart [E-002]', async () => {
   await using first = await tempDir();
   await using second = await tempDir();
   const near = await startMonitor({ port: 0, data: first.path, spool: 'off' });
@@ -17,12 +17,12 @@ it('a collector stores the Events of another one byte for byte, and gets none tw
 
   const far = async () => {
     const { logger, until } = watchLogger();
-    const collector = await startMonitor(
+    const monitor = await startMonitor(
       { port: 0, data: second.path, spool: 'off', upstream: [near.url] },
       { logger },
     );
     await until(/^reading from upstream/);
-    return collector;
+    return monitor;
   };
   const before = await far();
   expect(await readLive(await fetch(`${before.url}/stream?from=all`), 3)).toEqual(

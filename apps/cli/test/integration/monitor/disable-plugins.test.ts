@@ -12,11 +12,11 @@ const { optional } = MONITOR;
 async function start(settings: MonitorSettings) {
   const dir = await tempDir();
   onTestFinished(dir.remove);
-  const collector = await startMonitor({ port: 0, data: dir.path, spool: 'off', ...settings });
-  onTestFinished(() => collector.close());
-  const headers = await asOwner(collector);
-  const statusOf = async (path: string) => (await fetch(collector.url + path, { headers })).status;
-  return { ...collector, headers, statusOf };
+  const monitor = await startMonitor({ port: 0, data: dir.path, spool: 'off', ...settings });
+  onTestFinished(() => monitor.close());
+  const headers = await asOwner(monitor);
+  const statusOf = async (path: string) => (await fetch(monitor.url + path, { headers })).status;
+  return { ...monitor, headers, statusOf };
 }
 
 it.each(optional)('%s can be disabled', async (name) => {
@@ -27,7 +27,7 @@ it.each(optional)('%s can be disabled', async (name) => {
   expect(plugins.map((plugin) => plugin.name)).not.toContain(name);
 });
 
-it('without any optional plugin, a collector still stores and serves Events', async () => {
+it('without any optional plugin, a monitor still stores and serves Events', async () => {
   const { url, headers, statusOf } = await start({ 'disable-plugins': optional });
   const event = buildWire();
   await post(url, ndjson([event]), headers);
@@ -57,7 +57,7 @@ it.each(['redact', 'audit', 'browser-keys', 'hooks'])('%s cannot be disabled', a
   );
 });
 
-it('a collector that requires identities does not start with identity disabled', async () => {
+it('a monitor that requires identities does not start with identity disabled', async () => {
   await expect(
     start({ 'disable-plugins': ['identity'], 'identity-required': ['deploy-bot'] }),
   ).rejects.toThrow('--identity-required must be unset');

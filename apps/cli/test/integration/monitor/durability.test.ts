@@ -2,14 +2,14 @@ import { askData } from '@aepkit/monitor-plugins/core';
 import { buildSession, buildWire, tempDir } from '@aepkit/testkit';
 import { describe, expect, it } from 'vitest';
 
-import { launchCollector, ndjson, post, readReplay } from '../../monitor/support.js';
+import { launchMonitor, ndjson, post, readReplay } from '../../monitor/support.js';
 
 /** aepkit promises that it survives this many kills, so do not lower the number to save time. */
 const ROUNDS = 20;
 const BATCH = 25;
 
 /**
- * Posts batches of one session without pause until the collector is gone; gives the ids of those
+ * Posts batches of one session without pause until the monitor is gone; gives the ids of those
  * that got 202.
  */
 async function flood(url: string, session: string, acknowledged: string[][]): Promise<void> {
@@ -42,9 +42,9 @@ describe('kill -9 in the middle of a flood', () => {
       await using dir = await tempDir();
       const acknowledged: string[][] = [];
       for (let round = 0; round < ROUNDS; round += 1) {
-        const collector = await launchCollector({ data: dir.path });
+        const monitor = await launchMonitor({ data: dir.path });
         const floods = Array.from({ length: 4 }, (_, lane) =>
-          flood(collector.url, `r${round}-${lane}`, acknowledged),
+          flood(monitor.url, `r${round}-${lane}`, acknowledged),
         );
         const more = async (count: number): Promise<void> => {
           const wanted = acknowledged.length + count;
@@ -52,38 +52,38 @@ describe('kill -9 in the middle of a flood', () => {
         };
         await more(2);
         const known = acknowledged.length * BATCH;
-        expect(await callsIn(fetch(`${collector.url}/api/sessions`))).toBeGreaterThanOrEqual(known);
+        expect(await callsIn(fetch(`${monitor.url}/api/sessions`))).toBeGreaterThanOrEqual(known);
         // Killed after a different number of answers each time, so at another point of a commit.
         await more(1 + (round % 7));
-        const exit = await collector.process.stop('SIGKILL');
+        const exit = await monitor.process.stop('SIGKILL');
         expect(exit.signal).toBe('SIGKILL');
         await Promise.all(floods);
         expect(await callsIn(askData(dir.path, '/api/sessions'))).toBeGreaterThanOrEqual(
           acknowledged.length * BATCH,
         );
       }
-      const collector = await launchCollector({ data: dir.path });
-      const { data } = await readReplay(collector.url);
+      const monitor = await launchMonitor({ data: dir.path });
+      const { data } = await readReplay(monitor.url);
       const ids = data.map((text) => (JSON.parse(text) as { id: string }).id);
       expect(new Set(ids).size).toBe(ids.length);
       const kept = new Set(ids);
       expect(acknowledged.flat().filter((id) => !kept.has(id))).toEqual([]);
       // A batch is kept whole or not at all, answered or not.
       expect(ids.length % BATCH).toBe(0);
-      expect((await collector.process.stop()).code).toBe(0);
+      expect((await monitor.process.stop()).code).toBe(0);
     },
   );
 });
 
 describe('restart', () => {
-  it('a restarted collector replays earlier Events, and accepts earlier positions', async () => {
+  it('a restarted monitor replays earlier Events, and accepts earlier positions', async () => {
     await using dir = await tempDir();
     const events = buildSession(10, { session: 's' });
-    const first = await launchCollector({ data: dir.path });
+    const first = await launchMonitor({ data: dir.path });
     expect((await post(first.url, ndjson(events))).status).toBe(202);
     expect((await first.process.stop()).code).toBe(0);
 
-    const second = await launchCollector({ data: dir.path });
+    const second = await launchMonitor({ data: dir.path });
     expect((await readReplay(second.url)).data).toEqual(events.map(({ json }) => json));
     const from = JSON.stringify([{ session: 's', epoch: 0, seq: 6 }]);
     const { data, comments } = await readReplay(second.url, { from });
@@ -92,10 +92,10 @@ describe('restart', () => {
     await second.process.stop();
   });
 
-  it('only one collector can use a data folder', async () => {
+  it('only one monitor can use a data folder', async () => {
     await using dir = await tempDir();
-    const first = await launchCollector({ data: dir.path });
-    await expect(launchCollector({ data: dir.path })).rejects.toThrow(/aepkit is already running/);
+    const first = await launchMonitor({ data: dir.path });
+    await expect(launchMonitor({ data: dir.path })).rejects.toThrow(/aepkit is already running/);
     await first.process.stop();
   });
 });

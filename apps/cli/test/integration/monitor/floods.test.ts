@@ -6,24 +6,24 @@ import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
 import { asOwner, ndjson, post } from '../../monitor/support.js';
 
 let dir: TempDir;
-let collector: Monitor;
+let monitor: Monitor;
 let owner: Record<string, string>;
 
 beforeAll(async () => {
   dir = await tempDir();
   const settings = { port: 0, data: dir.path, capture: 'redacted', 'max-connections': 40 } as const;
-  collector = await startMonitor(settings);
+  monitor = await startMonitor(settings);
   owner = await asOwner({ data: dir.path });
 });
 
 afterAll(async () => {
-  await collector.close();
+  await monitor.close();
   await dir.remove();
 });
 
 /** Opens a stream, which stays open until the end of the test. Returns the status. */
 async function openStream(path: string, headers?: Record<string, string>): Promise<number> {
-  const response = await fetch(collector.url + path, { headers: { ...headers } });
+  const response = await fetch(monitor.url + path, { headers: { ...headers } });
   onTestFinished(() => response.body?.cancel());
   return response.status;
 }
@@ -43,10 +43,10 @@ it('a batch with too many sessions is rejected whole, and its sender can split i
   const events = Array.from({ length: 501 }, (_, index) =>
     buildWire({ id: `many-${index}`, session: `many-${index}` }),
   );
-  expect((await post(collector.url, ndjson(events))).status).toBe(413);
-  const listed = await fetch(`${collector.url}/api/sessions?prefix=many`);
+  expect((await post(monitor.url, ndjson(events))).status).toBe(413);
+  const listed = await fetch(`${monitor.url}/api/sessions?prefix=many`);
   expect(await listed.json()).toMatchObject({ sessions: [] });
-  expect((await post(collector.url, ndjson(events.slice(1)))).status).toBe(202);
+  expect((await post(monitor.url, ndjson(events.slice(1)))).status).toBe(202);
 });
 
 it('a large record loses its secrets in the thread, and an invalid one is rejected', async () => {
@@ -56,7 +56,7 @@ it('a large record loses its secrets in the thread, and an invalid one is reject
   const prompt = `DB_PASSWORD=hunter2 ${'quince '.repeat(10_000)}`;
   const line = JSON.stringify(record).replace('PROMPT', prompt);
 
-  const response = await fetch(`${collector.url}/hooks/claude-code`, {
+  const response = await fetch(`${monitor.url}/hooks/claude-code`, {
     method: 'POST',
     headers: { 'content-type': 'application/x-ndjson' },
     body: `${line}\n${line.replace('"session":"large"', '"session":7')}\n`,
@@ -65,7 +65,7 @@ it('a large record loses its secrets in the thread, and an invalid one is reject
     accepted: 1,
     refused: [{ line: 2, error: 'invalid-record' }],
   });
-  const stored = await fetch(`${collector.url}/api/sessions?prefix=large`, { headers: owner });
+  const stored = await fetch(`${monitor.url}/api/sessions?prefix=large`, { headers: owner });
   const text = await stored.text();
   expect(text).toContain('DB_PASSWORD=[REDACTED');
   expect(text).not.toContain('hunter2');

@@ -4,19 +4,19 @@ import { startMonitor } from '@aepkit/monitor-plugins/monitor';
 import { buildSession, tempDir } from '@aepkit/testkit';
 import { expect, it } from 'vitest';
 
-import { launchCollector, ndjson, readReplay } from '../../monitor/support.js';
+import { launchMonitor, ndjson, readReplay } from '../../monitor/support.js';
 
-it('a collector that is killed while it follows a log loses no Event', async () => {
+it('a monitor that is killed while it follows a log loses no Event', async () => {
   await using dir = await tempDir();
   const data = dir.file('data');
   const events = buildSession(3000, { session: 's' });
   await mkdir(dir.file('logs'));
   await writeFile(dir.file('logs', 's.jsonl'), ndjson(events));
-  const killed = await launchCollector({ data, follow: dir.file('logs') });
+  const killed = await launchMonitor({ data, follow: dir.file('logs') });
   await expect.poll(async () => (await readReplay(killed.url)).data.length).toBeGreaterThan(0);
   await killed.process.stop('SIGKILL');
 
-  const collector = await startMonitor({ port: 0, data, follow: [dir.file('logs')] });
-  await expect.poll(async () => (await readReplay(collector.url)).data.length).toBe(events.length);
-  await collector.close();
+  const monitor = await startMonitor({ port: 0, data, follow: [dir.file('logs')] });
+  await expect.poll(async () => (await readReplay(monitor.url)).data.length).toBe(events.length);
+  await monitor.close();
 });

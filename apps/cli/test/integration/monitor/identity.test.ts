@@ -21,25 +21,25 @@ const LINES = [
 describe('bytes in are bytes out', () => {
   it('Events are byte-identical in live and replayed streams, also after a restart', async () => {
     await using dir = await tempDir();
-    let collector = await startMonitor({ port: 0, data: dir.path });
-    const live = readLive(await fetch(`${collector.url}/stream`), LINES.length);
-    expect((await post(collector.url, `${LINES.join('\n')}\n`)).status).toBe(202);
+    let monitor = await startMonitor({ port: 0, data: dir.path });
+    const live = readLive(await fetch(`${monitor.url}/stream`), LINES.length);
+    expect((await post(monitor.url, `${LINES.join('\n')}\n`)).status).toBe(202);
     expect(await live).toEqual(LINES);
-    expect((await readReplay(collector.url)).data).toEqual(LINES);
-    await collector.close();
-    collector = await startMonitor({ port: 0, data: dir.path });
-    expect((await readReplay(collector.url)).data).toEqual(LINES);
-    await collector.close();
+    expect((await readReplay(monitor.url)).data).toEqual(LINES);
+    await monitor.close();
+    monitor = await startMonitor({ port: 0, data: dir.path });
+    expect((await readReplay(monitor.url)).data).toEqual(LINES);
+    await monitor.close();
   });
 
   it('Events stay byte-identical when characters are split across packets', async () => {
     await using dir = await tempDir();
-    const collector = await startMonitor({ port: 0, data: dir.path });
+    const monitor = await startMonitor({ port: 0, data: dir.path });
     const body = Buffer.from(LINES[2] ?? '');
-    const client = await rawClient(collector.port);
+    const client = await rawClient(monitor.port);
     client.socket.setNoDelay(true);
     client.write(
-      `POST /events HTTP/1.1\r\nHost: 127.0.0.1:${collector.port}\r\nAEP-Version: 0.1\r\nContent-Type: application/json\r\nContent-Length: ${body.length}\r\nConnection: close\r\n\r\n`,
+      `POST /events HTTP/1.1\r\nHost: 127.0.0.1:${monitor.port}\r\nAEP-Version: 0.1\r\nContent-Type: application/json\r\nContent-Length: ${body.length}\r\nConnection: close\r\n\r\n`,
     );
     for (const byte of body) {
       await new Promise<void>((resolve) => {
@@ -49,20 +49,20 @@ describe('bytes in are bytes out', () => {
       });
     }
     expect(await client.closed()).toMatch(/^HTTP\/1\.1 202 /);
-    expect((await readReplay(collector.url)).data).toEqual([LINES[2]]);
-    await collector.close();
+    expect((await readReplay(monitor.url)).data).toEqual([LINES[2]]);
+    await monitor.close();
   });
 
   it('a pretty-printed Event loses only its line breaks and the white space around it', async () => {
     await using dir = await tempDir();
-    const collector = await startMonitor({ port: 0, data: dir.path });
+    const monitor = await startMonitor({ port: 0, data: dir.path });
     const pretty = `\n  ${(LINES[0] ?? '').replaceAll(',"', ',\r\n  "')}\n`;
-    expect((await post(collector.url, pretty, { 'content-type': 'application/json' })).status).toBe(
+    expect((await post(monitor.url, pretty, { 'content-type': 'application/json' })).status).toBe(
       202,
     );
-    const [text = ''] = (await readReplay(collector.url)).data;
+    const [text = ''] = (await readReplay(monitor.url)).data;
     expect(text.replaceAll(/(?<=,) *(?=")/g, '')).toBe(LINES[0]);
     expect(text).toContain('2512292042121000001');
-    await collector.close();
+    await monitor.close();
   });
 });

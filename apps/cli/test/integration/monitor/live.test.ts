@@ -16,7 +16,7 @@ import { asOwner } from '../../monitor/support.js';
 
 const dir = await tempDir();
 const webhook = await receiver();
-const collector = await startMonitor({
+const monitor = await startMonitor({
   port: 0,
   data: dir.path,
   'guardrail-failures': 2,
@@ -25,10 +25,10 @@ const collector = await startMonitor({
   'notify-webhook-secret': 's'.repeat(16),
   'notify-on': ['limit'],
 });
-const owner = await asOwner(collector);
-const api = createClient({ url: collector.url, token: owner.authorization.replace('Bearer ', '') });
+const owner = await asOwner(monitor);
+const api = createClient({ url: monitor.url, token: owner.authorization.replace('Bearer ', '') });
 afterAll(async () => {
-  await collector.close();
+  await monitor.close();
   webhook.close();
   await dir.remove();
 });
@@ -43,7 +43,7 @@ const bash = (command: string) => ({
 async function startTurn(agent = 'claude-code') {
   const session = createId();
   const post = (type: string, body: string, headers: object = {}) =>
-    fetchAsHook(`${collector.url}/hooks/${agent}`, {
+    fetchAsHook(`${monitor.url}/hooks/${agent}`, {
       method: 'POST',
       body,
       headers: { ...owner, ...headers, 'content-type': type },
@@ -150,7 +150,7 @@ it('the status line reports a limit, which sends a notification', async () => {
   await writeHookFolder(dir.file('hook'), import.meta.filename);
   const limit = { used_percentage: 81, resets_at: Math.floor(Date.now() / 1000) + 9000 };
   const input = JSON.stringify({ session_id: session, rate_limits: { five_hour: limit } });
-  // The collector runs in this process, so it hangs meanwhile. The user's line mustn't wait.
+  // The monitor runs in this process, so it hangs meanwhile. The user's line mustn't wait.
   const script = [dir.file('hook/status-line'), 'claude-code', 'echo mine'];
   expect(execFileSync('sh', script, { input, encoding: 'utf8' })).toBe('mine\n');
   expect((await webhook.next()).json).toMatchObject({ reason: 'limit', agent: 'claude-code' });

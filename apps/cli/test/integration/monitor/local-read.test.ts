@@ -42,17 +42,17 @@ async function readAll(url: string, token?: string): Promise<string[]> {
 describe('a program on this machine without a token', () => {
   it('a client without a token reads names and numbers, and the owner also text', async () => {
     await using dir = await tempDir();
-    const collector = await startMonitor({ port: 0, data: dir.path, spool: 'off' });
-    await post(collector.url, `${event.json}\n`);
-    const seen = await readAll(collector.url);
+    const monitor = await startMonitor({ port: 0, data: dir.path, spool: 'off' });
+    await post(monitor.url, `${event.json}\n`);
+    const seen = await readAll(monitor.url);
     expect(seen.map((text) => [text.includes('s1'), text.includes(SECRET)])).toEqual(
       seen.map(() => [true, false]),
     );
     const owner = await proveOwner(ownerTokenFile(dir.path));
-    expect(
-      (await readAll(collector.url, owner?.token)).map((text) => text.includes(SECRET)),
-    ).toEqual([true, true, true, true, true]);
-    await collector.close();
+    expect((await readAll(monitor.url, owner?.token)).map((text) => text.includes(SECRET))).toEqual(
+      [true, true, true, true, true],
+    );
+    await monitor.close();
   });
 
   it('local-read lets clients without a token read text, or nothing', async () => {

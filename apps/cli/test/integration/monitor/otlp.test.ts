@@ -10,27 +10,27 @@ import { decodeTraces } from '@aepkit/monitor-plugins/otlp';
 import { launchNode, tempDir } from '@aepkit/testkit';
 import { expect, it, onTestFinished } from 'vitest';
 
-import { asOwner, launchCollector } from '../../monitor/support.js';
+import { asOwner, launchMonitor } from '../../monitor/support.js';
 
 const SECRET = 'kumquat';
 
-it('shows a run of the AI SDK that knows only the address of the collector', async () => {
+it('shows a run of the AI SDK that knows only the address of the monitor', async () => {
   const dir = await tempDir();
   onTestFinished(dir.remove);
-  const collector = await startMonitor({
+  const monitor = await startMonitor({
     port: 0,
     data: dir.path,
     spool: 'off',
     capture: 'redacted',
   });
-  onTestFinished(() => collector.close());
+  onTestFinished(() => monitor.close());
 
-  const env = { OTEL_EXPORTER_OTLP_ENDPOINT: collector.url, OTEL_SERVICE_NAME: 'live-bot' };
+  const env = { OTEL_EXPORTER_OTLP_ENDPOINT: monitor.url, OTEL_SERVICE_NAME: 'live-bot' };
   const script = fileURLToPath(new URL('../../fixtures/ai-sdk-agent.mjs', import.meta.url));
   expect(await launchNode(script, { env }).exit).toMatchObject({ code: 0, stderr: '' });
 
-  const token = (await asOwner(collector)).authorization.slice('Bearer '.length);
-  const api = createClient({ url: collector.url, token });
+  const token = (await asOwner(monitor)).authorization.slice('Bearer '.length);
+  const api = createClient({ url: monitor.url, token });
   await expect
     .poll(async () => (await api.call('GET /api/sessions')).sessions)
     .toMatchObject([
@@ -63,7 +63,7 @@ it('[E-127, G-031, G-032] exports hook calls without their text, also after kill
   onTestFinished(dir.remove);
   const url = `http://127.0.0.1:${(receiver.address() as AddressInfo).port}`;
   const flags = { data: dir.path, spool: 'off', 'otlp-export': url };
-  const first = await launchCollector({ ...flags, 'otlp-signals': 'traces,logs' });
+  const first = await launchMonitor({ ...flags, 'otlp-signals': 'traces,logs' });
 
   const tool = { tool_name: 'Bash', tool_use_id: 'c1', tool_input: { command: SECRET } };
   for (const [name, members] of [

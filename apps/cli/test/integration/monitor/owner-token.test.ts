@@ -8,24 +8,22 @@ import { buildSession, buildWire, tempDir } from '@aepkit/testkit';
 import { needs } from '@aepkit/testkit/system';
 import { describe, expect, it } from 'vitest';
 
-import { launchCollector, post, readReplay } from '../../monitor/support.js';
+import { launchMonitor, post, readReplay } from '../../monitor/support.js';
 
-describe('a collector without configured tokens', () => {
+describe('a monitor without configured tokens', () => {
   it('only the owner can control, and other users of this machine can still emit [C-026, B-212]', async () => {
     needs('file modes');
     await using dir = await tempDir();
-    const collector = await startMonitor({ port: 0, data: dir.path, spool: 'off' });
-    const owner = await proveOwner(ownerTokenFile(dir.path), { url: collector.url });
+    const monitor = await startMonitor({ port: 0, data: dir.path, spool: 'off' });
+    const owner = await proveOwner(ownerTokenFile(dir.path), { url: monitor.url });
     expect((await stat(ownerTokenFile(dir.path))).mode & 0o777).toBe(0o600);
-    expect(await post(collector.url, `${buildWire().json}\n`).then(({ status }) => status)).toBe(
-      202,
-    );
+    expect(await post(monitor.url, `${buildWire().json}\n`).then(({ status }) => status)).toBe(202);
     expect(
-      await post(collector.url, `${buildWire().json}\n`, {
+      await post(monitor.url, `${buildWire().json}\n`, {
         authorization: 'Bearer a-wrong-token-0123456789',
       }).then(({ status }) => status),
     ).toBe(401);
-    const url = `${collector.url.replace('http', 'ws')}/socket`;
+    const url = `${monitor.url.replace('http', 'ws')}/socket`;
     const capabilities = { control: { accepts: ['control.cancel'] } };
     const handed: string[] = [];
     const target = connect(url, {
@@ -58,24 +56,24 @@ describe('a collector without configured tokens', () => {
     expect(
       (
         await readReplay(
-          collector.url,
+          monitor.url,
           { from: 'all' },
           { authorization: `Bearer ${owner?.token ?? ''}` },
         )
       ).data.filter((line) => line.includes('control.cancel')),
     ).toEqual([command('c2').json]);
     await Promise.all([target, stranger, mine].map((client) => client.close()));
-    await collector.close();
+    await monitor.close();
     expect(await readdir(dir.path)).not.toContain('owner-token');
   });
 
-  it('collector creates a new token at each start, also after a kill', async () => {
+  it('monitor creates a new token at each start, also after a kill', async () => {
     await using dir = await tempDir();
-    const first = await launchCollector({ data: dir.path, spool: 'off' });
+    const first = await launchMonitor({ data: dir.path, spool: 'off' });
     const old = await proveOwner(ownerTokenFile(dir.path));
     await first.process.stop('SIGKILL');
     expect(await proveOwner(ownerTokenFile(dir.path))).toBeUndefined();
-    const second = await launchCollector({ data: dir.path, spool: 'off' });
+    const second = await launchMonitor({ data: dir.path, spool: 'off' });
     const fresh = await proveOwner(ownerTokenFile(dir.path), { url: second.url });
     expect(fresh?.token).not.toBe(old?.token);
     const at = async (token = ''): Promise<number> =>
@@ -86,7 +84,7 @@ describe('a collector without configured tokens', () => {
     expect(await readdir(dir.path)).not.toContain('owner-token');
   });
 
-  it('collector does not start if it cannot write the owner token, and releases port and data folder', async () => {
+  it('monitor does not start if it cannot write the owner token, and releases port and data folder', async () => {
     await using dir = await tempDir();
     await mkdir(ownerTokenFile(dir.path));
     await expect(startMonitor({ port: 0, data: dir.path, spool: 'off' })).rejects.toMatchObject({
@@ -94,23 +92,23 @@ describe('a collector without configured tokens', () => {
       message: expect.stringContaining(dir.path) as string,
     });
     await rmdir(ownerTokenFile(dir.path));
-    const collector = await startMonitor({ port: 0, data: dir.path, spool: 'off' });
-    await collector.close();
+    const monitor = await startMonitor({ port: 0, data: dir.path, spool: 'off' });
+    await monitor.close();
   });
 });
 
 it('discovery and the WebSocket announce the same support for commands [B-050, B-077]', async () => {
   await using dir = await tempDir();
-  const collector = await startMonitor({ port: 0, data: dir.path, spool: 'off' });
-  const discovered = (await (await fetch(`${collector.url}/events`)).json()) as {
+  const monitor = await startMonitor({ port: 0, data: dir.path, spool: 'off' });
+  const discovered = (await (await fetch(`${monitor.url}/events`)).json()) as {
     endpoints: object;
     capabilities: object;
   };
   expect(discovered.endpoints).toMatchObject({ socket: '/socket' });
   expect(discovered.capabilities).toMatchObject({ control: { accepts: [] }, roster: {} });
-  const client = connect(collector.url);
+  const client = connect(monitor.url);
   await client.subscribe().opened;
   expect(client.endpoint?.capabilities).toEqual(discovered.capabilities);
   await client.close();
-  await collector.close();
+  await monitor.close();
 });

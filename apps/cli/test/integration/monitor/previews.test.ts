@@ -63,10 +63,10 @@ async function ownerToken({ data }: Monitor): Promise<string> {
   return (await proveOwner(ownerTokenFile(data)))?.token ?? '';
 }
 
-async function call(collector: Monitor, path: string, body?: object, headers: object = {}) {
-  return fetch(`${collector.url}${path}`, {
+async function call(monitor: Monitor, path: string, body?: object, headers: object = {}) {
+  return fetch(`${monitor.url}${path}`, {
     headers: {
-      authorization: `Bearer ${await ownerToken(collector)}`,
+      authorization: `Bearer ${await ownerToken(monitor)}`,
       'content-type': 'application/json',
       ...headers,
     },
@@ -81,8 +81,8 @@ async function readHistory({ data }: Monitor): Promise<string> {
   return (await lines.finally(() => history.close())).join('\n');
 }
 
-async function findRequest(collector: Monitor, session: string) {
-  const response = await call(collector, '/api/requests');
+async function findRequest(monitor: Monitor, session: string) {
+  const response = await call(monitor, '/api/requests');
   const { requests } = (await response.json()) as {
     requests: { session: string; sessionId: number; event: string }[];
   };
@@ -120,17 +120,17 @@ async function follow(session: string, agent: Promise<unknown>) {
     agent,
     previewPath: `/api/preview?session=${session}&event=${event}`,
 
-    async decide(decision: object, collector = laptop): Promise<unknown> {
-      const { sessionId } = await vi.waitUntil(() => findRequest(collector, session), PATIENT);
+    async decide(decision: object, monitor = laptop): Promise<unknown> {
+      const { sessionId } = await vi.waitUntil(() => findRequest(monitor, session), PATIENT);
       const path = `/api/sessions/${sessionId}/requests/${event}/decision`;
-      return (await call(collector, path, { decision })).json();
+      return (await call(monitor, path, { decision })).json();
     },
 
     /** Sends a command on a WebSocket, as any program can. Returns its outcome. */
-    async command(answer: JsonObject, collector = laptop): Promise<unknown> {
+    async command(answer: JsonObject, monitor = laptop): Promise<unknown> {
       const dispatcher = createDispatcher({ source: 'aep://desk/agent/desk', agent: 'desk' });
-      const token = await ownerToken(collector);
-      const client = connect(collector.url, { token, role: 'consumer' });
+      const token = await ownerToken(monitor);
+      const client = connect(monitor.url, { token, role: 'consumer' });
       const subscription = client.subscribe({ filter: { session } });
       void (async () => {
         for await (const item of subscription.items()) {
@@ -174,7 +174,7 @@ it.each([
 ])('a redacted request of %s can be allowed only where its real text is', async (_name, start) => {
   const text = 'TOKEN=papaya77 refund kim@example.com';
   const asked = await start(text);
-  const read = async (collector: Monitor) => (await call(collector, asked.previewPath)).text();
+  const read = async (monitor: Monitor) => (await call(monitor, asked.previewPath)).text();
   await expect.poll(() => read(laptop), PATIENT).toContain(text);
   const notification = await asked.notification();
   expect(notification.labels).toEqual(['Deny']);
@@ -253,7 +253,7 @@ it('only a client that gets the preview can allow for good, and no notification 
   expect(await asked.agent).toMatchObject({ decision: { behavior: 'allow', keepsRule: true } });
 });
 
-it('a reason reaches the agent as typed, and both collectors store it without its secret', async () => {
+it('a reason reaches the agent as typed, and both monitors store it without its secret', async () => {
   const asked = await ask('Bash', { command: 'make' });
   const decision = { option: 'deny', text: 'use password=papaya42' };
   await expect
@@ -261,8 +261,8 @@ it('a reason reaches the agent as typed, and both collectors store it without it
     .toMatchObject({ outcome: { type: 'accepted' } });
   expect(await asked.agent).toMatchObject({ decision: { message: decision.text } });
 
-  for (const collector of [laptop, central]) {
-    const stored = await readHistory(collector);
+  for (const monitor of [laptop, central]) {
+    const stored = await readHistory(monitor);
     expect(stored).toContain('use password=[REDACTED:secret]');
     expect(stored).not.toContain('papaya42');
   }

@@ -47,7 +47,7 @@ it(
     const attributes = new Set<string>();
     for (const [capture, texts] of LEVELS) {
       await using dir = await tempDir();
-      const collector = await startMonitor({
+      const monitor = await startMonitor({
         port: 0,
         data: dir.path,
         spool: 'off',
@@ -59,7 +59,7 @@ it(
         authorization: `Bearer ${(await proveOwner(ownerTokenFile(dir.path)))?.token}`,
       };
       const post = (path: string, body: object) =>
-        fetch(collector.url + path, { method: 'POST', headers, body: JSON.stringify(body) });
+        fetch(monitor.url + path, { method: 'POST', headers, body: JSON.stringify(body) });
       for (const [hook_event_name, call] of Object.entries(CALLS)) {
         await post('/hooks/claude-code', {
           session_id: 's1',
@@ -68,7 +68,7 @@ it(
           ...call,
         });
       }
-      const stored = await (await fetch(`${collector.url}/api/export`, { headers })).text();
+      const stored = await (await fetch(`${monitor.url}/api/export`, { headers })).text();
       const lines = stored
         .trimEnd()
         .split('\n')
@@ -83,7 +83,7 @@ it(
       expect(textsIn(dir.path)).toEqual(TEXTS.slice(0, texts));
       await post('/api/delete', { sessionIds: [1] });
       expect(textsIn(dir.path)).toEqual([]);
-      await collector.close();
+      await monitor.close();
     }
     parts.push(
       `At all levels, a step can also have ${[...attributes].sort().join(', ')}.\n\`source\` names your machine, and \`subject\` the tool.`,

@@ -51,14 +51,14 @@ for (const name of [
 await mkdir(home.file('page'), { mode: 0o700 });
 await writeFile(home.file('page/index.html'), '<html></html>', { mode: 0o600 });
 const logged = vi.fn();
-const collector = await startMonitor(
+const monitor = await startMonitor(
   { port: 0, data: home.file('data'), capture: 'full', 'max-body-bytes': 100_000 },
   { logger: { debug: logged, info: logged, warn: logged, error: logged }, page: home.file('page') },
 );
-const key = (await proveOwner(ownerTokenFile(collector.data)))?.token ?? '';
+const key = (await proveOwner(ownerTokenFile(monitor.data)))?.token ?? '';
 const owner = { authorization: `Bearer ${key}` };
 afterAll(async () => {
-  await collector.close();
+  await monitor.close();
   vi.unstubAllEnvs();
   await home.remove();
 });
@@ -100,7 +100,7 @@ const reads = operations
 /** Parameters in the path are 1. Streams are not read. */
 async function send(route: string, headers: OutgoingHttpHeaders = {}, body?: string | Buffer) {
   const [method, path] = route.replaceAll(/\{\w+\}/g, '1').split(' ');
-  const sent = request(collector.url, {
+  const sent = request(monitor.url, {
     method,
     path,
     agent: false,
@@ -181,7 +181,7 @@ it('hostile names in Events, paths and queries break no route and reach no file,
   for (const name of HOSTILE) {
     await reportTurn(name);
     await post(
-      collector.url,
+      monitor.url,
       ndjson([
         buildWire({
           agent: name,
@@ -247,7 +247,7 @@ it('the log has no token and no content, even at the level debug', async () => {
   }
 });
 
-it('other users can open none of the files and folders that the collector creates', async () => {
+it('other users can open none of the files and folders that the monitor creates', async () => {
   needs('file modes');
   for (const name of await readdir(home.path, { recursive: true })) {
     // A temporary file may be gone by now.

@@ -8,18 +8,18 @@ import { needs, stubHome } from '@aepkit/testkit/system';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 
 let home: TempDir;
-let collector: Monitor;
+let monitor: Monitor;
 let key: string;
 
-/** Starts a collector whose user has an own home folder. */
+/** Starts a monitor whose user has an own home folder. */
 async function start(sources: MonitorProgram['sources'] = {}): Promise<void> {
   const program = {
     sources: { userConfig: home.file('config/config.toml'), ...sources },
     hookCommand: import.meta.filename,
     main: '/aep.js',
   };
-  collector = await startMonitor({ port: 0, data: home.file('data') }, { program });
-  key = (await proveOwner(ownerTokenFile(collector.data)))?.token ?? '';
+  monitor = await startMonitor({ port: 0, data: home.file('data') }, { program });
+  key = (await proveOwner(ownerTokenFile(monitor.data)))?.token ?? '';
 }
 
 beforeEach(async () => {
@@ -38,7 +38,7 @@ beforeEach(async () => {
 });
 
 afterEach(async () => {
-  await collector.close();
+  await monitor.close();
   vi.unstubAllEnvs();
   await home.remove();
 });
@@ -50,7 +50,7 @@ async function api(
   headers: Readonly<Record<string, string>> = { authorization: `Bearer ${key}` },
 ): Promise<{ readonly status: number; readonly body: Record<string, unknown> }> {
   const below = path === '/settings' ? '/api' : '/api/setup';
-  const response = await fetch(collector.url + below + path, {
+  const response = await fetch(monitor.url + below + path, {
     method,
     headers,
     ...(body === undefined ? {} : { body: JSON.stringify(body) }),
@@ -105,7 +105,7 @@ it('a new capture level takes effect immediately, and is saved in the settings f
       hook_event_name: 'UserPromptSubmit',
       prompt: 'Say hello',
     });
-    await fetch(`${collector.url}/hooks/claude-code`, {
+    await fetch(`${monitor.url}/hooks/claude-code`, {
       method: 'POST',
       body,
       headers: { 'content-type': 'application/json' },
@@ -113,7 +113,7 @@ it('a new capture level takes effect immediately, and is saved in the settings f
     // Turns are read after the hook call was answered.
     return await vi.waitFor(async () => {
       const sessions = await (
-        await fetch(`${collector.url}/api/sessions`, {
+        await fetch(`${monitor.url}/api/sessions`, {
           headers: { authorization: `Bearer ${key}` },
         })
       ).text();
@@ -165,7 +165,7 @@ it.each([
   expect(await api(method, path, body)).toMatchObject({ status, body: { error } });
 });
 
-it('a variable of the collector beats the page, which says so', async () => {
+it('a variable of the monitor beats the page, which says so', async () => {
   await start({ env: { AEP_CAPTURE: 'none' } });
   expect(await api('PUT', '/settings', { capture: 'redacted' })).toMatchObject({
     status: 409,

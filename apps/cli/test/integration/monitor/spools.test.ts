@@ -13,13 +13,13 @@ import {
   storiesIn,
   storyOf,
 } from '../../monitor/spool-support.js';
-import { launchCollector } from '../../monitor/support.js';
+import { launchMonitor } from '../../monitor/support.js';
 
 /** Kills that must come after the first call is stored, and before the last. */
 const INTERRUPTIONS = 3;
 const MAX_ROUNDS = 8;
 
-it('a collector that is killed while it reads a spool loses and repeats no call', async () => {
+it('a monitor that is killed while it reads a spool loses and repeats no call', async () => {
   await using dir = await tempDir();
   const port = await reservePort();
   const spool = await hookSpool(dir.file('spool'), port);
@@ -37,18 +37,18 @@ it('a collector that is killed while it reads a spool loses and repeats no call'
     const { length } = records;
     records = recordsOf(round * 30);
     await spool.append(linesOf(records.slice(length)));
-    const collector = await launchCollector(flags);
-    await collector.process.output(/stored spooled/);
+    const monitor = await launchMonitor(flags);
+    await monitor.process.output(/stored spooled/);
     for (let turn = 0; turn < interruptions * 10; turn += 1) await setImmediate();
-    await collector.process.stop('SIGKILL');
+    await monitor.process.stop('SIGKILL');
     if (hasCalls()) interruptions += 1;
   }
   expect(interruptions).toBe(INTERRUPTIONS);
 
-  const collector = await launchCollector(flags);
+  const monitor = await launchMonitor(flags);
   await expect.poll(hasCalls, { timeout: 60_000 }).toBe(false);
-  const kept = await keptBy(collector.url);
+  const kept = await keptBy(monitor.url);
   expect(storiesIn(kept)).toEqual(storyOf(records));
   expect(new Set(kept.map(({ id }) => id)).size).toBe(kept.length);
-  await collector.process.stop();
+  await monitor.process.stop();
 });

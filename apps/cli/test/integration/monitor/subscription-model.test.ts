@@ -1,4 +1,4 @@
-// The subscription model in a collector, with our client and with a plain consumer.
+// The subscription model in a monitor, with our client and with a plain consumer.
 import { writeFileSync } from 'node:fs';
 
 import { httpPlugin } from '@aepkit/endpoint';
@@ -50,10 +50,10 @@ const ownerTokenOf = async (endpoint: TestEndpoint) =>
 
 const settings = { 'shutdown-ms': 1000, subscriptions: true, 'max-connections': 24 } as const;
 const files = { data: dir.file('data'), 'token-file': dir.file('tokens') };
-let collector = await start({ ...settings, ...files, port: await reservePort() });
-const { url, port } = collector;
+let monitor = await start({ ...settings, ...files, port: await reservePort() });
+const { url, port } = monitor;
 afterAll(async () => {
-  await collector.close();
+  await monitor.close();
   await dir.remove();
 });
 
@@ -64,9 +64,7 @@ async function send(events: readonly WireEvent[], name: Name = 'all'): Promise<v
     'content-type': 'application/x-ndjson',
   };
   const body = events.map(({ json }) => `${json}\n`).join('');
-  expect((await collector.call('POST /events', { as: 'anonymous', headers, body })).status).toBe(
-    202,
-  );
+  expect((await monitor.call('POST /events', { as: 'anonymous', headers, body })).status).toBe(202);
 }
 
 function subscribe(name: Name, options: SubscribeOptions = {}) {
@@ -80,7 +78,7 @@ const replay = (name: Name, options: SubscribeOptions = {}) =>
   Array.fromAsync(subscribe(name, { from: 'all', live: false, ...options }));
 
 async function ownerApi() {
-  return createClient({ url, token: await ownerTokenOf(collector) });
+  return createClient({ url, token: await ownerTokenOf(monitor) });
 }
 
 describe('the subscription model', () => {
@@ -121,11 +119,11 @@ describe('the subscription model', () => {
     },
   );
 
-  it('a subscription continues after a restart of the collector', async () => {
+  it('a subscription continues after a restart of the monitor', async () => {
     const subscription = subscribe('all', { filter: only('restart') });
     await subscription.opened;
-    await collector.close();
-    collector = await start({ ...settings, ...files, port });
+    await monitor.close();
+    monitor = await start({ ...settings, ...files, port });
     await send([buildWire({ session: 'restart', type: 'x.claude-code.message.replied' })]);
     expect(await take(subscription.items(), 4)).toMatchObject([
       { type: 'open' },
@@ -161,7 +159,7 @@ describe('the subscription model', () => {
   it('a consumer that never acknowledges loses its session, and not the Event', async () => {
     await send([buildWire({ session: 'unacknowledged' })]);
     const duplex = await openWebSocket(`${url}/subscriptions`, { token: tokenOf('all') });
-    expect(collector.host.hub.connections().at(-1)?.origin).toContain('127.0.0.1');
+    expect(monitor.host.hub.connections().at(-1)?.origin).toContain('127.0.0.1');
     const items: ConsumerItem[] = [];
     const consumer = new SubscriptionConsumer({
       source: 'agent:test',
@@ -251,7 +249,7 @@ describe('the rights of a consumer', () => {
     (await open('codex')).close();
 
     writeTokens(names.filter((name) => name !== 'leaving'));
-    await collector.reload();
+    await monitor.reload();
     expect(await Array.fromAsync(subscription.items())).toMatchObject([
       { type: 'open' },
       { type: 'closed' },

@@ -12,7 +12,7 @@ import { decodeTraces } from '@aepkit/monitor-plugins/otlp';
 import { type TempDir, tempDir } from '@aepkit/testkit';
 import { expect, it, onTestFinished, vi } from 'vitest';
 
-import { launchCollector } from '../../monitor/support.js';
+import { launchMonitor } from '../../monitor/support.js';
 import { startTeam, tokenOf } from '../../monitor/team-support.js';
 
 vi.setConfig({ testTimeout: 60_000 });
@@ -72,7 +72,7 @@ it.for([0, 1, 100])(
     await using dir = await tempDir();
     writePast(dir, createSession(100, Date.UTC(2025, 0)));
     const data = dir.file('data');
-    const killed = await launchCollector({ data });
+    const killed = await launchMonitor({ data });
     const before = await connect(data);
     await before.call('POST /api/import', { body: ALL });
     await vi.waitUntil(async () => {
@@ -81,7 +81,7 @@ it.for([0, 1, 100])(
     }, PATIENT);
     await killed.process.stop('SIGKILL');
 
-    const collector = await startMonitor({ port: 0, data });
+    const monitor = await startMonitor({ port: 0, data });
     const api = await connect(data);
     const readOnceIdle = async () => {
       const isRunning = (await api.call('GET /api/import')).import?.state === 'running';
@@ -90,11 +90,11 @@ it.for([0, 1, 100])(
     await expect
       .poll(readOnceIdle, { ...PATIENT, interval: 50 })
       .toMatchObject([{ turns: 100, calls: 200, inputTokens: 3000 }]);
-    await collector.close();
+    await monitor.close();
   },
 );
 
-/** Starts a collector with an uplink and an OTLP export, and what receives both. */
+/** Starts a monitor with an uplink and an OTLP export, and what receives both. */
 async function startLaptop() {
   const dir = await tempDir();
   onTestFinished(dir.remove);

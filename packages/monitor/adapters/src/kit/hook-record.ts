@@ -1,4 +1,4 @@
-// A record is a serialized hook call, which the hook command sends to the collector or spools.
+// A record is a serialized hook call, which the hook command sends to the monitor or spools.
 import { type Capture, CAPTURES, type JsonObject, SEVERITIES } from '@aepkit/envelope';
 import { vendorName } from '@aepkit/model/activity/vendor-events';
 import type { Preview } from '@aepkit/model/preview';
@@ -80,7 +80,7 @@ const RECORD_MEMBERS = [
   'endedCalls',
   'process',
   'preview',
-  // Only sent to the owner's collector, where `HookAdapter.parse` remembers and strips them.
+  // Only sent to the owner's monitor, where `HookAdapter.parse` remembers and strips them.
   'secrets',
 ];
 const EVENT_MEMBERS = [

@@ -1,4 +1,4 @@
-// Agents fire no hook for Esc, "No" or a crash, so the collector also observes them directly.
+// Agents fire no hook for Esc, "No" or a crash, so the monitor also observes them directly.
 
 /** An agent's state in one session, as seen from outside. */
 export interface Observation {
@@ -28,7 +28,7 @@ export interface Observation {
   readonly isNameShared?: boolean | undefined;
   /** When `gone`, whether the conversation continues in another session. */
   readonly hasMoved?: boolean | undefined;
-  /** When `gone`, whether another process still has the session open. Set by the collector. */
+  /** When `gone`, whether another process still has the session open. Set by the monitor. */
   readonly isOpenElsewhere?: boolean | undefined;
   /** Whether the session has no terminal of its own, but any terminal can attach to it. */
   readonly isInBackground?: boolean | undefined;
@@ -56,7 +56,7 @@ export interface TranscriptTurn {
   readonly isReviewed?: boolean;
 }
 
-/** Sources that the collector can read for an adapter. No method throws. */
+/** Sources that the monitor can read for an adapter. No method throws. */
 export interface Sources {
   readonly session: string;
   /** The agent's process id, if it's known to be running on this machine. */
@@ -77,7 +77,7 @@ export interface Sources {
 }
 
 /**
- * Reports what an agent is doing. Adapters can export this as `observe`. The collector calls it
+ * Reports what an agent is doing. Adapters can export this as `observe`. The monitor calls it
  * twice a second for each live session, and detects process exits by itself.
  */
 export type Observe = (sources: Sources) => Observation;

@@ -2,7 +2,7 @@ import type { JsonObject, JsonValue } from '@aepkit/envelope';
 
 import type { SessionCalls } from './session-calls.js';
 
-/** A message from the collector to a plugin. For example, `stop` asks it to end the turn. */
+/** A message from the monitor to a plugin. For example, `stop` asks it to end the turn. */
 export interface PluginMessage extends JsonObject {
   readonly type: string;
   readonly session: string;
@@ -11,7 +11,7 @@ export interface PluginMessage extends JsonObject {
 /**
  * A plugin's connection to aepkit. Agents without hook commands load a plugin into their own
  * process instead: the adapter exports `createPlugin(host)` from `./plugin`, and `@aepkit/agents`
- * provides the host. No method throws, and only `passPausePoint` waits for the collector.
+ * provides the host. No method throws, and only `passPausePoint` waits for the monitor.
  */
 export interface PluginHost {
   /** Returns the current time in milliseconds since 1970. */
@@ -28,7 +28,7 @@ export interface PluginHost {
    */
   onOutput(listener: (output: JsonValue) => unknown): () => void;
   /**
-   * Subscribes to the collector's messages, and returns an unsubscribe function. A session receives
+   * Subscribes to the monitor's messages, and returns an unsubscribe function. A session receives
    * messages between its `SessionStart` and its `SessionEnd`.
    */
   onMessage(listener: (message: PluginMessage) => unknown): () => void;

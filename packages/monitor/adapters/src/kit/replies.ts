@@ -1,6 +1,6 @@
 /**
  * The channels for delivering a reply to an agent that was started normally. Adapters can export
- * this as `replies`. The collector tries them in the order listed here.
+ * this as `replies`. The monitor tries them in the order listed here.
  */
 export interface Replies {
   /** Set if the adapter's plugin handles `{ type: 'prompt', text }` messages. */

@@ -44,7 +44,7 @@ export interface Steering {
   readonly server?: AgentServer;
 }
 
-/** A hook where the collector can stop or pause an agent. */
+/** A hook where the monitor can stop or pause an agent. */
 export interface PausePoint {
   /** Whether the hook comes before a tool call, and may wait for {@link MAX_PAUSE_S}. */
   readonly pauses?: boolean;

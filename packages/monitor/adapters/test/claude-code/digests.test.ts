@@ -54,7 +54,7 @@ describe.each(LEVELS)('at the level %s', (level) => {
   });
 });
 
-it('a collector drops the digest of a record in which it finds a secret of its own list', () => {
+it('a monitor drops the digest of a record in which it finds a secret of its own list', () => {
   const input = { command: 'open blue-horse' };
   const record = createAdapter('redacted').read(hook('PreToolUse', { tool_input: input }));
   expect(JSON.stringify(record)).toContain(digest(input));

@@ -17,7 +17,7 @@ const BY_PERSON = { toolDenialKind: 'user-rejected', toolDenialBeforeRun: true }
 const BY_RULE = { toolDenialKind: 'permission-rule' };
 const INTERRUPTED = { type: 'user', message: { content: '[Request interrupted by user]' } };
 
-/** A session whose hook calls and transcript lines go to the same adapter, as in the collector. */
+/** A session whose hook calls and transcript lines go to the same adapter, as in the monitor. */
 function createSession(options: Partial<AdapterOptions> = {}) {
   let now = START;
   const adapter = testAdapter({ ceiling: 'redacted', now: () => now, ...options });

@@ -13,7 +13,7 @@ import { resolveHookFolder } from '@aepkit/utils/files';
 import { isInFolder, isSamePath } from './spellings.js';
 
 /**
- * Returns the folder that holds the hook launcher and the collector's socket. The default is the
+ * Returns the folder that holds the hook launcher and the monitor's socket. The default is the
  * same on every platform, because teams share project settings that refer to the launcher.
  *
  * @param data a custom data folder, which then contains the hook folder
@@ -27,7 +27,7 @@ export function hookFolder(
 }
 
 /**
- * Returns the folder where hook calls wait for a collector. `AEP_SPOOL` overrides it, and the value
+ * Returns the folder where hook calls wait for a monitor. `AEP_SPOOL` overrides it, and the value
  * `off` gives undefined; `AEP_STATE` has no effect. Only Linux has a standard state folder, so
  * other systems use the data folder.
  */

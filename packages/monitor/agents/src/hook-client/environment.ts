@@ -1,4 +1,4 @@
-// Reads settings from the agent's environment. They're the same variables as the collector's, but
+// Reads settings from the agent's environment. They're the same variables as the monitor's, but
 // loading `@aepkit/config` would keep the agent waiting.
 import { splitPatterns } from '@aepkit/config/internal/redaction';
 
@@ -6,7 +6,7 @@ import type { CaptureSettings } from './protocol/capture-options.js';
 
 export type Environment = Readonly<Record<string, string | undefined>>;
 
-/** The values that impose no limits beyond the collector's own. */
+/** The values that impose no limits beyond the monitor's own. */
 export const NO_LIMITS: Environment = { AEP_CAPTURE: 'full', AEP_REDACT_PII: 'false' };
 
 /** Settings that a request can't forward. Keep in sync with `launch.sh` in `@aepkit/agents`. */
@@ -21,7 +21,7 @@ const HOOK_ONLY_SETTINGS = [
 
 /**
  * Returns whether the agent's environment sets any limit other than `AEP_CAPTURE=redacted`, the
- * only one that the hook command delegates to the collector through the `aep-capture` header.
+ * only one that the hook command delegates to the monitor through the `aep-capture` header.
  * (`launch.sh` can't reduce a call, so it sends `none` and `metadata` that way too.)
  */
 export function mustReduce(env: Environment): boolean {

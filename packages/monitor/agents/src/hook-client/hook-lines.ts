@@ -12,7 +12,7 @@ type HostRequest = { readonly listen: readonly string[] } | { readonly gate: str
 
 /** One handler for each kind of line. They must never throw or reject. */
 export interface LineHandlers {
-  /** Forwards a hook call. Calls `onPending` once the collector is holding it for a decision. */
+  /** Forwards a hook call. Calls `onPending` once the monitor is holding it for a decision. */
   readonly forward: (body: Buffer, onPending: () => void) => Promise<unknown>;
   readonly waitAtPausePoint: (ticket: string) => Promise<PauseResponse>;
   /** Sets which sessions to receive messages for. */
@@ -21,7 +21,7 @@ export interface LineHandlers {
 
 /**
  * Forwards a plugin's hook calls in order, one per line of standard input. It reads ahead, so that
- * a slow collector doesn't keep the agent from exiting.
+ * a slow monitor doesn't keep the agent from exiting.
  */
 export async function forwardLines(handlers: LineHandlers): Promise<void> {
   // Only plugins need `readline`, so other hooks shouldn't pay for loading it.

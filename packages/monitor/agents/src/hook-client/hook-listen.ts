@@ -1,4 +1,4 @@
-// Receives the collector's messages for a plugin, with one long poll per session.
+// Receives the monitor's messages for a plugin, with one long poll per session.
 import { setTimeout as sleep } from 'node:timers/promises';
 
 import { ownString, parseBoundedJson } from '@aepkit/utils';
@@ -42,7 +42,7 @@ async function listen(agent: string, session: string, signal: AbortSignal): Prom
 /** Long-polls for a session's next message. Rejects like {@link postHook}. */
 async function pollMessage(agent: string, session: string, signal: AbortSignal): Promise<unknown> {
   const target = await findHookTarget(agent, process.env);
-  // The plugin obeys each message, so only the user's own collector may send one.
+  // The plugin obeys each message, so only the user's own monitor may send one.
   if (!target.isOwn) return undefined;
   const request = { body: Buffer.from(session), approvalWaitMs: LISTEN_MS, signal };
   const { body } = await postHook(target, { ...request, type: LISTEN_TYPE }, TIMEOUT_MS);

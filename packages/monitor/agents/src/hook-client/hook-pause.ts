@@ -6,11 +6,11 @@ import { findHookTarget } from './hook-target.js';
 import { type PauseResponse, TICKET_TYPE } from './protocol/pause-point.js';
 import { report } from './report.js';
 
-/** How long the collector has to acknowledge a ticket. */
+/** How long the monitor has to acknowledge a ticket. */
 const TICKET_TIMEOUT_MS = 10_000;
 
 /**
- * Returns the collector's verdict. It never rejects: if the collector stops, fails or hangs, the
+ * Returns the monitor's verdict. It never rejects: if the monitor stops, fails or hangs, the
  * agent continues.
  *
  * @param findWaitMs returns how long the agent may be paused. With 0, it can only be stopped
@@ -22,7 +22,7 @@ export async function waitAtPausePoint(
   try {
     const [agent = ''] = ticket.split('/');
     const target = await findHookTarget(agent, process.env);
-    // The agent obeys the output, so only the user's own collector may choose it.
+    // The agent obeys the output, so only the user's own monitor may choose it.
     if (!target.isOwn) return { verdict: 'go' };
     const approvalWaitMs = await findWaitMs(agent);
     const request = { type: TICKET_TYPE, body: Buffer.from(ticket), approvalWaitMs } as const;

@@ -18,7 +18,7 @@ export interface HookRequest extends Partial<
   readonly signal?: AbortSignal;
 }
 
-/** A successful response from the collector. */
+/** A successful response from the monitor. */
 export interface HookResponse {
   /** Empty unless the request was held or carried a ticket. */
   readonly body: string;
@@ -30,27 +30,27 @@ export interface HookResponse {
 
 const MAX_ERROR_BYTES = 500;
 const MAX_DECISION_BYTES = 262_144;
-/** How much longer than `approvalWaitMs` the collector may take to respond. */
+/** How much longer than `approvalWaitMs` the monitor may take to respond. */
 export const APPROVAL_SLACK_MS = 3000;
 
-/** An error response from the collector, or from a proxy in front of it. */
+/** An error response from the monitor, or from a proxy in front of it. */
 export class StatusError extends Error {
   readonly status: number;
-  /** Only the collector can tell that a call itself is at fault. */
-  readonly isFromCollector: boolean;
+  /** Only the monitor can tell that a call itself is at fault. */
+  readonly isFromMonitor: boolean;
 
   constructor({ host }: URL, status: number, body: string) {
     super(`${host} responded with ${status}: ${body}`);
     this.status = status;
-    this.isFromCollector = /\{"error":"[\w-]+","detail":/.test(body);
+    this.isFromMonitor = /\{"error":"[\w-]+","detail":/.test(body);
   }
 }
 
 /**
  * Posts to the hook route. `timeoutMs` includes connecting, and is replaced by `approvalWaitMs`
- * once the collector reports that it's holding the request for a decision.
+ * once the monitor reports that it's holding the request for a decision.
  *
- * Another user could be listening on a stopped collector's port, so nothing is sent until the peer
+ * Another user could be listening on a stopped monitor's port, so nothing is sent until the peer
  * has proved its identity, with its certificate or, over plain HTTP, the shared secret.
  *
  * We speak HTTP by hand because the agent waits for this process before every tool call, and
@@ -85,7 +85,7 @@ export async function postHook(
     let isPending = false;
     let head = await responses.head();
     for (; head.status < 200; head = await responses.head()) {
-      // Skip interim responses (RFC 9110 §15.2). A 102 means that the collector has received the
+      // Skip interim responses (RFC 9110 §15.2). A 102 means that the monitor has received the
       // request and is holding it.
       if (head.status !== 102 || approvalWaitMs === 0 || isPending) continue;
       isPending = true;
@@ -112,7 +112,7 @@ export async function postHook(
 
 /**
  * A certificate only identifies the host, where a proxy may still serve its login page. A real
- * collector acknowledges a call with a 202 and JSON.
+ * monitor acknowledges a call with a 202 and JSON.
  */
 function checkAcknowledgement(
   url: URL,
@@ -132,7 +132,7 @@ export function describeNotRunning({ host }: URL): string {
   return `your monitor is not running at ${host}. Start it with: aep monitor. For a monitor elsewhere, set AEP_TOKEN`;
 }
 
-async function openSocket({ url, collector }: HookTarget): Promise<Socket> {
+async function openSocket({ url, monitor }: HookTarget): Promise<Socket> {
   if (url.protocol === 'https:') {
     const { host, port } = toAddress(url, 443);
     const tls = await import('node:tls');
@@ -141,10 +141,10 @@ async function openSocket({ url, collector }: HookTarget): Promise<Socket> {
     return tls.connect(isName ? { host, port, servername: host } : { host, port });
   }
   if (url.protocol !== 'http:') throw new Error(`not an http or https URL: ${url.protocol}`);
-  if (collector === undefined) throw new Error(describeNotRunning(url));
-  return 'socket' in collector
-    ? connect(collector.socket)
-    : connect(toAddress(new URL(collector.url), 80));
+  if (monitor === undefined) throw new Error(describeNotRunning(url));
+  return 'socket' in monitor
+    ? connect(monitor.socket)
+    : connect(toAddress(new URL(monitor.url), 80));
 }
 
 function toAddress(
@@ -155,18 +155,18 @@ function toAddress(
 }
 
 /**
- * Rejects unless the peer knows the collector's secret. The Unix socket needs no proof, because
- * only the collector can listen on it.
+ * Rejects unless the peer knows the monitor's secret. The Unix socket needs no proof, because
+ * only the monitor can listen on it.
  */
 async function checkProof(
-  { url, collector }: HookTarget,
+  { url, monitor }: HookTarget,
   socket: Socket,
   responses: ResponseReader,
 ): Promise<void> {
-  if (collector === undefined || 'socket' in collector) return;
+  if (monitor === undefined || 'socket' in monitor) return;
   const { host, pathname } = url;
   const { challenge, response } = createHookProof({
-    secret: collector.token,
+    secret: monitor.token,
     host,
     nonce: createProofNonce(),
   });
@@ -188,7 +188,7 @@ function formatRequestHead(target: HookTarget, request: HookRequest): string {
     'content-type': type,
     'content-length': body.length,
     'idempotency-key': idempotencyKey,
-    // Makes even a collector at `full` redact the call. For lower levels, see `mustReduce`.
+    // Makes even a monitor at `full` redact the call. For lower levels, see `mustReduce`.
     'aep-capture': capture.capture === 'redacted' ? 'redacted' : undefined,
     'aep-hold': approvalWaitMs === 0 ? undefined : approvalWaitMs,
     'aep-parent': target.isOwn ? describeParent() : undefined,

@@ -1,7 +1,7 @@
 // The hook command's slow path, loaded on demand. It turns a hook call into a record: the call
 // reduced to its capture level.
 //
-// Records omit the transcript's path, even though the collector then can't add the turn's tokens.
+// Records omit the transcript's path, even though the monitor then can't add the turn's tokens.
 // It would also store error messages from the transcript, and might not know the secrets in the
 // agent's environment that have to be redacted from them.
 import { existsSync } from 'node:fs';
@@ -39,7 +39,7 @@ import { captureOptions } from './protocol/capture-options.js';
 import { ARMED_FILE } from './protocol/pause-point.js';
 import { report } from './report.js';
 import { sendCall } from './send-call.js';
-import { collectorLog, startCollector } from './start-collector.js';
+import { monitorLog, startMonitor } from './start-monitor.js';
 
 export { loadAgent } from '../index.js';
 export { parsePayload } from '@aepkit/adapters/kit';
@@ -54,7 +54,7 @@ const secrets = new SessionSecrets();
 
 /**
  * Reduces a call to its capture level and sends the record, spooling it instead if that fails or
- * there's a backlog. Rejects if the call is lost. `maySend` is false if the collector is absent or
+ * there's a backlog. Rejects if the call is lost. `maySend` is false if the monitor is absent or
  * has already failed to accept this call.
  */
 export async function forwardRecord(
@@ -69,10 +69,10 @@ export async function forwardRecord(
     return;
   }
   const { adapter: definition } = await loadAgent(caller);
-  // Records have no host, so any name will do. The collector adds its own to the Events.
+  // Records have no host, so any name will do. The monitor adds its own to the Events.
   const adapter = definition.create({ host: 'localhost', ...toAdapterOptions(target), secrets });
   const deadline = Date.now() + target.timeoutMs;
-  // Only a collector on this machine can watch the agent's process.
+  // Only a monitor on this machine can watch the agent's process.
   const isLocal = target.isOwn || target.folder !== undefined;
   const agentProcess = isLocal ? await findAgentProcess(describeParent()) : undefined;
   const record = defined({ ...(await readRecord(call, adapter)), process: agentProcess });
@@ -91,9 +91,9 @@ export async function forwardRecord(
     report(`queued the call in ${String(target.spool)}. To see the queue, run: aep monitor status`);
   }
 
-  // Start the collector last, so that it finds this call in the spool.
-  if (!maySend && (await startCollector(target, process.env))) {
-    report(`started the monitor. Its log is ${collectorLog()}`);
+  // Start the monitor last, so that it finds this call in the spool.
+  if (!maySend && (await startMonitor(target, process.env))) {
+    report(`started the monitor. Its log is ${monitorLog()}`);
   }
 }
 
@@ -102,7 +102,7 @@ async function readRecord(call: HookCall, adapter: HookAdapter): Promise<HookRec
   try {
     return adapter.read(await call.payload(), { idempotencyKey, hooksOf: agent });
   } catch (error) {
-    // Spool the reason, so that the collector counts the lost call. This is safe because an
+    // Spool the reason, so that the monitor counts the lost call. This is safe because an
     // AdapterError never quotes the call.
     if (error instanceof AdapterError) {
       const text = JSON.stringify({ agent, lost: error.message });
@@ -144,7 +144,7 @@ export function countLostCall({ folder }: HookTarget, reason: string): Promise<v
   return countLostCalls(folder ?? hookFolder(process.env.AEP_DATA), 1, reason);
 }
 
-/** Resolves a request's paths here, since a remote collector can't. */
+/** Resolves a request's paths here, since a remote monitor can't. */
 async function resolveRequestPaths(record: HookRecord): Promise<HookRecord> {
   const { hookSettings } = await loadAgent(record.agent);
   return await locateRequest(record, hookSettings.findStartFolder?.(process));
@@ -158,9 +158,9 @@ async function sendRecord(
 ): Promise<boolean> {
   const { target, idempotencyKey, approvalWaitMs } = call;
   const payload = await call.payload();
-  // On plain HTTP, any machine between this one and the collector could forge the decision.
+  // On plain HTTP, any machine between this one and the monitor could forge the decision.
   const isTrusted = target.isOwn || target.url.protocol === 'https:';
-  // The collector needs these secrets to redact later calls. They never leave this machine.
+  // The monitor needs these secrets to redact later calls. They never leave this machine.
   const knownSecrets = target.isOwn ? secrets.of(record.session).values() : [];
   const secretFields = knownSecrets.length === 0 ? {} : { secrets: knownSecrets };
 
@@ -177,7 +177,7 @@ async function sendRecord(
       process: record.process,
     });
     const result = await sendCall(call, toRequest([line]));
-    // A collector that won't hold the request rejects it, so resend it as an ordinary call.
+    // A monitor that won't hold the request rejects it, so resend it as an ordinary call.
     if (result !== 'rejected') return result === 'accepted';
   }
 
@@ -227,11 +227,11 @@ function toRequest(lines: readonly string[]): HookRequest {
 }
 
 /** Fails closed: with an invalid setting, the call is stored without content. */
-function toAdapterOptions({ capture, collectorCapture }: HookTarget): Partial<AdapterOptions> {
+function toAdapterOptions({ capture, monitorCapture }: HookTarget): Partial<AdapterOptions> {
   try {
-    return collectorCapture === undefined
+    return monitorCapture === undefined
       ? captureOptions(capture)
-      : captureOptions(capture, collectorCapture);
+      : captureOptions(capture, monitorCapture);
   } catch (error) {
     report(error);
     return { ceiling: 'none' };
@@ -239,7 +239,7 @@ function toAdapterOptions({ capture, collectorCapture }: HookTarget): Partial<Ad
 }
 
 /**
- * Delivers spooled calls. Only those that the collector accepts are removed, so a wrong token loses
+ * Delivers spooled calls. Only those that the monitor accepts are removed, so a wrong token loses
  * nothing.
  *
  * @param deadline when to stop making requests, in Unix milliseconds
@@ -260,7 +260,7 @@ export async function deliverSpool(
     return spool.drain(deliver, { maxLines, signal: stop.signal });
   };
 
-  // Probe the collector with one line before reading the rest from disk.
+  // Probe the monitor with one line before reading the rest from disk.
   const first = await drain(1, () => true);
   // `busy` means that another process is draining the spool.
   if (!first.left || first.busy || isLate()) return first;

@@ -1,4 +1,4 @@
-// Decides where a hook call goes: to the user's collector, to a URL, or into a spool.
+// Decides where a hook call goes: to the user's monitor, to a URL, or into a spool.
 import { existsSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { basename, dirname, join } from 'node:path';
@@ -24,7 +24,7 @@ import { targetName } from './protocol/target-name.js';
 
 /** Over a socket, this only supplies the path and Host header, so the port doesn't matter. */
 const DEFAULT_URL = 'http://127.0.0.1:8787';
-/** The default `AEP_HOOK_TIMEOUT_MS` for a local collector. */
+/** The default `AEP_HOOK_TIMEOUT_MS` for a local monitor. */
 const DEFAULT_HOOK_TIMEOUT_MS = 250;
 const DEFAULT_REMOTE_HOOK_TIMEOUT_MS = 2000;
 const MAX_HOOK_TIMEOUT_MS = 60_000;
@@ -38,31 +38,31 @@ export interface HookTarget {
   readonly url: URL;
   readonly token: string | undefined;
   readonly timeoutMs: number;
-  /** Whether it's the user's own local collector, the only one that may get unreduced calls. */
+  /** Whether it's the user's own local monitor, the only one that may get unreduced calls. */
   readonly isOwn: boolean;
   /**
-   * How to reach the collector without TLS. Only its owner can open a `socket`, while at a `url` it
+   * How to reach the monitor without TLS. Only its owner can open a `socket`, while at a `url` it
    * first has to prove that it knows the `token`. If undefined, calls are only sent over HTTPS.
    */
-  readonly collector: { readonly socket: string } | Pick<OwnerToken, 'url' | 'token'> | undefined;
-  /** The local collector's hook folder. Undefined if `AEP_URL` is set. */
+  readonly monitor: { readonly socket: string } | Pick<OwnerToken, 'url' | 'token'> | undefined;
+  /** The local monitor's hook folder. Undefined if `AEP_URL` is set. */
   readonly folder: string | undefined;
-  /** The command that starts the collector. Undefined unless `autostart` is on. */
+  /** The command that starts the monitor. Undefined unless `autostart` is on. */
   readonly start: CommandSettings['start'];
   readonly startEnv: CommandSettings['startEnv'];
   /** The spool's folder. Undefined if spooling is off. */
   readonly spool: string | undefined;
   readonly spoolBytes: number;
   /**
-   * Whether the hook command has to deliver spooled calls before its own. The collector only drains
+   * Whether the hook command has to deliver spooled calls before its own. The monitor only drains
    * the spool in its hook folder, and may not know about any others.
    */
   readonly hasBacklog: boolean;
   /** The capture settings from the agent's environment. */
   readonly capture: CaptureSettings;
-  /** The collector's saved settings apply too, so a spool never holds more than the history. */
-  readonly collectorCapture: CaptureSettings | undefined;
-  /** Whether the hook command has to apply `capture` itself, even for this user's collector. */
+  /** The monitor's saved settings apply too, so a spool never holds more than the history. */
+  readonly monitorCapture: CaptureSettings | undefined;
+  /** Whether the hook command has to apply `capture` itself, even for this user's monitor. */
   readonly mustReduce: boolean;
 }
 
@@ -75,7 +75,7 @@ export interface HookCall {
   readonly idempotencyKey: string;
   /** How long a request waits for a decision in aepkit, or 0 if it doesn't wait. */
   readonly approvalWaitMs: number;
-  /** How long a request keeps retrying while the collector is busy or restarting. */
+  /** How long a request keeps retrying while the monitor is busy or restarting. */
   readonly retryWindowMs: number;
   /**
    * Called once the request is being held. If undefined, the process then exits with its parent.
@@ -90,7 +90,7 @@ export interface HookCall {
 }
 
 /**
- * Finds the collector for a hook's environment.
+ * Finds the monitor for a hook's environment.
  *
  * @throws TypeError if `AEP_URL` isn't a URL
  */
@@ -101,14 +101,14 @@ export async function findHookTarget(agent: string, variables: Environment): Pro
   const installedIn = findInstalledFolder();
   const ownFolder = installedIn ?? hookFolder(env.AEP_DATA);
   const folder = url === undefined ? ownFolder : undefined;
-  const folderCollector = await findCollectorIn(folder);
-  const base = resolveBaseUrl(url, folderCollector);
+  const folderMonitor = await findMonitorIn(folder);
+  const base = resolveBaseUrl(url, folderMonitor);
   const isLocal = url === undefined || isLoopback(base.hostname);
 
   const keyFile = hookKeyFile(base, toUserEnvironment(env));
-  const ownCollector = folderCollector ?? (isLocal ? await readOwnerToken(keyFile) : undefined);
-  // A local URL that needs a token leads to another collector, as in a container or a tunnel.
-  const needsToken = ownCollector === undefined && url !== undefined && token !== undefined;
+  const ownMonitor = folderMonitor ?? (isLocal ? await readOwnerToken(keyFile) : undefined);
+  // A local URL that needs a token leads to another monitor, as in a container or a tunnel.
+  const needsToken = ownMonitor === undefined && url !== undefined && token !== undefined;
   const savedSettings: CommandSettings =
     isLocal && !needsToken ? readCommandSettings(ownFolder) : { env: {} };
   const spool = resolveSpoolPath(base, folder, env);
@@ -117,8 +117,8 @@ export async function findHookTarget(agent: string, variables: Environment): Pro
     url: new URL(`hooks/${encodeURIComponent(agent)}`, base),
     token,
     timeoutMs: resolveTimeoutMs(env, isLocal),
-    isOwn: ownCollector !== undefined,
-    collector: ownCollector ?? (token === undefined ? undefined : { url: base.href, token }),
+    isOwn: ownMonitor !== undefined,
+    monitor: ownMonitor ?? (token === undefined ? undefined : { url: base.href, token }),
     folder,
     // Only trust a start command from our own folder: `AEP_DATA` or `HOME` may point into a
     // project.
@@ -150,15 +150,15 @@ function findInstalledFolder(): string | undefined {
   return basename(file) === 'aep.mjs' && basename(folder) === 'hook' ? folder : undefined;
 }
 
-/** Returns the collector's socket, falling back to its URL and hook key. */
-async function findCollectorIn(folder: string | undefined): Promise<HookTarget['collector']> {
+/** Returns the monitor's socket, falling back to its URL and hook key. */
+async function findMonitorIn(folder: string | undefined): Promise<HookTarget['monitor']> {
   if (folder === undefined) return undefined;
   const socket = join(folder, 'socket');
   return existsSync(socket) ? { socket } : await readOwnerToken(folderHookKeyFile(folder));
 }
 
-function resolveBaseUrl(url: string | undefined, collector: HookTarget['collector']): URL {
-  const ownUrl = collector !== undefined && 'url' in collector ? collector.url : DEFAULT_URL;
+function resolveBaseUrl(url: string | undefined, monitor: HookTarget['monitor']): URL {
+  const ownUrl = monitor !== undefined && 'url' in monitor ? monitor.url : DEFAULT_URL;
   const base = new URL(url ?? ownUrl);
   if (!base.pathname.endsWith('/')) base.pathname += '/';
   return base;
@@ -172,21 +172,21 @@ function resolveSpoolPath(
   const root = spoolFolder(toUserEnvironment(env));
   // `AEP_SPOOL=off` turns off the spool in the hook folder too.
   if (root === undefined) return undefined;
-  // The collector's port and environment may differ, but both sides know the hook folder.
+  // The monitor's port and environment may differ, but both sides know the hook folder.
   return folder === undefined ? join(root, 'hooks', targetName(base)) : join(folder, 'spool');
 }
 
 function resolveCapture(
   env: Environment,
   savedSettings: CommandSettings,
-): Pick<HookTarget, 'capture' | 'collectorCapture'> {
+): Pick<HookTarget, 'capture' | 'monitorCapture'> {
   if (!('AEP_CAPTURE' in savedSettings.env)) {
-    return { capture: readCaptureSettings(env), collectorCapture: undefined };
+    return { capture: readCaptureSettings(env), monitorCapture: undefined };
   }
-  // The collector's settings apply anyway, so unset variables shouldn't add default limits.
+  // The monitor's settings apply anyway, so unset variables shouldn't add default limits.
   return {
     capture: readCaptureSettings({ ...NO_LIMITS, ...env }),
-    collectorCapture: readCaptureSettings(withoutEmpty(savedSettings.env)),
+    monitorCapture: readCaptureSettings(withoutEmpty(savedSettings.env)),
   };
 }
 

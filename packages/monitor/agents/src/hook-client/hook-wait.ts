@@ -1,4 +1,4 @@
-// Keeps an agent's request alive while the collector is busy or restarting.
+// Keeps an agent's request alive while the monitor is busy or restarting.
 import { setTimeout as sleep } from 'node:timers/promises';
 
 import { parseBoundedJson } from '@aepkit/utils';
@@ -12,21 +12,21 @@ const RETRY_DELAY_MS = 250;
 
 /**
  * Sends a request and returns the body of the final response. If the connection breaks while the
- * request is held, it's resent, and the collector recognizes it by its idempotency key. Rejects
+ * request is held, it's resent, and the monitor recognizes it by its idempotency key. Rejects
  * like {@link postHook}.
  */
 export async function waitForDecision(call: HookCall, request: HookRequest): Promise<string> {
   const deadline = Date.now() + call.approvalWaitMs;
   let retryDeadline = Math.min(deadline, Date.now() + call.retryWindowMs);
   let parentCheck: NodeJS.Timeout | undefined;
-  /** How many times the collector has confirmed that it's holding the request. */
+  /** How many times the monitor has confirmed that it's holding the request. */
   let holdCount = 0;
 
   const onPending = (): void => {
     holdCount += 1;
     if (holdCount > 1) return;
     // If the user answers in the terminal, the agent may only kill our parent shell. It's safe to
-    // exit then, because the collector already has the call.
+    // exit then, because the monitor already has the call.
     if (call.onPending === undefined) parentCheck = exitWithParent();
     else call.onPending();
   };
@@ -51,7 +51,7 @@ export async function waitForDecision(call: HookCall, request: HookRequest): Pro
         if (holdCount > previousHoldCount) {
           retryDeadline = Math.min(deadline, Date.now() + call.retryWindowMs);
         }
-        // A request that never reached a collector is spooled, so the agent doesn't have to wait.
+        // A request that never reached a monitor is spooled, so the agent doesn't have to wait.
         if (holdCount === 0 || isFinal(error) || Date.now() >= retryDeadline) throw error;
       }
       await sleep(RETRY_DELAY_MS);
@@ -62,8 +62,8 @@ export async function waitForDecision(call: HookCall, request: HookRequest): Pro
 }
 
 /**
- * A restarted collector has a new secret. Rejects if `isOwn` has changed, because only the user's
- * own collector may receive unreduced calls.
+ * A restarted monitor has a new secret. Rejects if `isOwn` has changed, because only the user's
+ * own monitor may receive unreduced calls.
  */
 async function refreshTarget({ agent, target }: HookCall): Promise<HookTarget> {
   const newTarget = await findHookTarget(agent, process.env);
@@ -75,7 +75,7 @@ function isStopping(response: string): boolean {
   return response !== '' && (parseBoundedJson(response) as { held?: unknown }).held === STOPPING;
 }
 
-/** A 5xx is worth retrying: it's what we get while the collector is starting or stopping. */
+/** A 5xx is worth retrying: it's what we get while the monitor is starting or stopping. */
 function isFinal(error: unknown): boolean {
   return error instanceof SyntaxError || (error instanceof StatusError && error.status < 500);
 }

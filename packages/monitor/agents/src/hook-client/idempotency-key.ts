@@ -1,4 +1,4 @@
-// Each hook call carries a ULID, so that the collector stores it once even if it arrives twice.
+// Each hook call carries a ULID, so that the monitor stores it once even if it arrives twice.
 import type { Environment } from './environment.js';
 
 const DIGITS = '0123456789ABCDEFGHJKMNPQRSTVWXYZ';
@@ -15,7 +15,7 @@ export function createIdempotencyKey(): string {
 }
 
 /**
- * Returns the idempotency key if the launcher has already tried to send this call. The collector
+ * Returns the idempotency key if the launcher has already tried to send this call. The monitor
  * may have received it, so a retry has to reuse that key.
  */
 export function readSentIdempotencyKey({ AEP_HOOK_KEY = '' }: Environment): string | undefined {

@@ -3,9 +3,4 @@ export { deliverSpool } from './hook-record.js';
 export type { Environment } from './environment.js';
 export { findSpools, type FoundSpool, readSpoolStats } from './find-spools.js';
 export { type HookTarget, findHookTarget } from './hook-target.js';
-export {
-  agentFolderVariables,
-  collectorLog,
-  isListening,
-  launchCollector,
-} from './start-collector.js';
+export { agentFolderVariables, isListening, launchMonitor, monitorLog } from './start-monitor.js';

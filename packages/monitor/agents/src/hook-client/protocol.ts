@@ -1,4 +1,4 @@
-// `@aepkit/agents/hook-client/protocol`: the contract between the hook command and the collector.
+// `@aepkit/agents/hook-client/protocol`: the contract between the hook command and the monitor.
 export { captureOptions, type CaptureSettings, parseCeilings } from './protocol/capture-options.js';
 export {
   type CommandSettings,

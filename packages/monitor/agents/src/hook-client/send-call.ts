@@ -28,8 +28,8 @@ export async function sendCall(call: HookCall, request: HookRequest): Promise<Se
   }
 }
 
-function classifyStatus({ status, isFromCollector }: StatusError): SendResult {
+function classifyStatus({ status, isFromMonitor }: StatusError): SendResult {
   if (status === 413) return 'too-large';
-  const isClientError = isFromCollector && status >= 400 && status < 500;
+  const isClientError = isFromMonitor && status >= 400 && status < 500;
   return isClientError && !TEMPORARY_STATUSES.includes(status) ? 'rejected' : 'failed';
 }

@@ -13,12 +13,12 @@ export interface HookRequestInit {
   readonly headers?: Readonly<Record<string, string>> | undefined;
   readonly body?: string | Uint8Array | undefined;
   readonly signal?: AbortSignal | undefined;
-  /** The collector's home folder, if it differs from this process's. */
+  /** The monitor's home folder, if it differs from this process's. */
   readonly home?: string | undefined;
 }
 
 /**
- * Like `fetch` for `/hooks/{agent}` on the user's collector, but proves the hook key first. The
+ * Like `fetch` for `/hooks/{agent}` on the user's monitor, but proves the hook key first. The
  * call then counts as coming from the user's own agent, which no token can achieve.
  */
 export async function fetchAsHook(url: string, init: HookRequestInit): Promise<Response> {

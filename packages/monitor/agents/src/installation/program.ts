@@ -1,5 +1,5 @@
 // Copies aepkit. Each build gets its own folder and `aep.mjs` points to the current one, so
-// upgrades are atomic and a running collector keeps its files.
+// upgrades are atomic and a running monitor keeps its files.
 import { hash } from 'node:crypto';
 import { constants, existsSync, readdirSync, readFileSync, realpathSync, statSync } from 'node:fs';
 import { copyFile, mkdtemp, readdir, rm, stat, utimes } from 'node:fs/promises';
@@ -146,7 +146,7 @@ async function writeBuild(build: string, files: readonly ProgramFile[]): Promise
   }
 }
 
-/** Preserves the mtime, because a collector that is older than its files counts as outdated. */
+/** Preserves the mtime, because a monitor that is older than its files counts as outdated. */
 async function copyInto(folder: string, { source, path, mtime }: ProgramFile): Promise<void> {
   await copyFile(source, join(folder, path), constants.COPYFILE_FICLONE);
   await utimes(join(folder, path), mtime, mtime);

@@ -38,7 +38,7 @@ export class UserData {
     );
   }
 
-  /** Deletes everything permanently. Stop the collector first. */
+  /** Deletes everything permanently. Stop the monitor first. */
   async delete(): Promise<void> {
     for (const root of this.listPaths()) {
       // One path can be inside another.

@@ -33,14 +33,14 @@ describe('settings of capture', () => {
       'capture-category': ['run=none'],
       'redact-env': ['FIRST'],
     };
-    const collector = {
+    const monitor = {
       ...PLAIN,
       capture: 'metadata',
       'capture-category': ['tool=full'],
       'redact-env': ['SECOND'],
       'redact-pii': false,
     };
-    const { redactor, ...levels } = captureOptions(agent, collector);
+    const { redactor, ...levels } = captureOptions(agent, monitor);
     expect(levels).toEqual({ ceiling: 'metadata', ceilings: { run: 'none', tool: 'redacted' } });
     expect(redactor?.text('first-value second-value ada@example.org')).not.toMatch(/value|ada/);
   });

@@ -65,7 +65,7 @@ describe('the target', () => {
         url: 'http://127.0.0.1:8787/hooks/claude-code',
         timeoutMs: 250,
         isOwn: false,
-        collector: undefined,
+        monitor: undefined,
         capture: {
           capture: 'default',
           'capture-category': [],
@@ -125,9 +125,9 @@ describe('the target', () => {
     [{ AEP_URL: 'http://127.0.0.1.example' }, { timeoutMs: 2000 }],
     [
       { AEP_TOKEN: 'a-token' },
-      { isOwn: false, collector: { url: 'http://127.0.0.1:8787/', token: 'a-token' } },
+      { isOwn: false, monitor: { url: 'http://127.0.0.1:8787/', token: 'a-token' } },
     ],
-  ])('the hook command finds its collector from %j', async (env, expected) => {
+  ])('the hook command finds its monitor from %j', async (env, expected) => {
     await using home = await tempDir();
     const { url, ...rest } = await findHookTarget('claude-code', {
       XDG_STATE_HOME: home.path,
@@ -142,23 +142,23 @@ describe('the target', () => {
     [{ AEP_CAPTURE: 'none' }, 'none', 'redacted'],
     [{ AEP_URL: 'http://127.0.0.1:9', AEP_TOKEN: 't' }, 'default', undefined],
   ])(
-    'the saved capture settings stay apart from those of the agent, and count only for its own collector: %j',
-    async (env, ofAgent, ofCollector) => {
+    'the saved capture settings stay apart from those of the agent, and count only for its own monitor: %j',
+    async (env, ofAgent, ofMonitor) => {
       await using data = await tempDir();
       await mkdir(data.file('hook'));
       await writeFile(
         data.file('hook/settings.json'),
         JSON.stringify({ env: { AEP_CAPTURE: 'redacted', AEP_CAPTURE_CATEGORY: 'tool=full' } }),
       );
-      const { capture, collectorCapture } = await findHookTarget('claude-code', {
+      const { capture, monitorCapture } = await findHookTarget('claude-code', {
         XDG_STATE_HOME: data.path,
         AEP_DATA: data.path,
         ...env,
       });
-      expect([capture.capture, capture['capture-category'], collectorCapture?.capture]).toEqual([
+      expect([capture.capture, capture['capture-category'], monitorCapture?.capture]).toEqual([
         ofAgent,
         [],
-        ofCollector,
+        ofMonitor,
       ]);
     },
   );

@@ -12,10 +12,10 @@ import { expect, it, onTestFinished, vi } from 'vitest';
 import { forwardRecord } from '../../src/hook-client/hook-record.js';
 import { findHookTarget, type HookCall } from '../../src/hook-client/hook-target.js';
 
-/** A collector that lets no request wait gets it again as an ordinary call. */
+/** A monitor that lets no request wait gets it again as an ordinary call. */
 const REFUSAL = '{"error":"invalid-hook","detail":""}';
 
-/** Passes a hook call to a collector, and returns the first body that it receives. */
+/** Passes a hook call to a monitor, and returns the first body that it receives. */
 async function send(
   payload: object,
   { isOwn = true, approvalWaitMs = 0, agent = 'claude-code' },
@@ -42,7 +42,7 @@ async function send(
   const url = isOwn ? found.url : new URL(found.url.pathname, 'https://events.example');
   const call: Partial<HookCall> = {
     agent,
-    target: { ...found, url, collector: { socket: dir.file('socket') }, isOwn, timeoutMs: 60_000 },
+    target: { ...found, url, monitor: { socket: dir.file('socket') }, isOwn, timeoutMs: 60_000 },
     payload: () => Promise.resolve(payload),
     idempotencyKey: createId(),
     approvalWaitMs,
@@ -53,8 +53,8 @@ async function send(
 }
 
 it.each([
-  ['your own collector', true],
-  ['a collector elsewhere', false],
+  ['your own monitor', true],
+  ['a monitor elsewhere', false],
 ])('%s gets the real text of a request that waits: %s', async (_name, isOwn) => {
   const payload = {
     session_id: createId(),
@@ -70,7 +70,7 @@ it.each([
 });
 
 it.each([true, false])(
-  'found secrets go only to your own collector (%s), and a plugin remembers them',
+  'found secrets go only to your own monitor (%s), and a plugin remembers them',
   async (isOwn) => {
     const session_id = createId();
     const submit = (prompt: string) =>
@@ -84,7 +84,7 @@ it.each([true, false])(
 );
 
 it.each(['claude-code', 'codex'])(
-  "a collector elsewhere can't allow a command that %s runs in another folder",
+  "a monitor elsewhere can't allow a command that %s runs in another folder",
   async (agent) => {
     vi.stubEnv('CLAUDE_PROJECT_DIR', process.cwd());
     onTestFinished(() => void vi.unstubAllEnvs());

@@ -26,7 +26,7 @@ it.each([
   using _stderr = vi.spyOn(process.stderr, 'write').mockReturnValue(true);
 
   const found = await findHookTarget('codex', { XDG_STATE_HOME: dir.path, AEP_DATA: dir.path });
-  const target = { ...found, collector: { socket: dir.file('socket') }, timeoutMs: 60_000 };
+  const target = { ...found, monitor: { socket: dir.file('socket') }, timeoutMs: 60_000 };
   const call = { target, idempotencyKey: 'key', approvalWaitMs: 0 } as HookCall;
   expect(await sendCall(call, { type: 'application/json', body: Buffer.from('{}') })).toBe(result);
 });

@@ -30,8 +30,8 @@ function listAccessCommand(context: MonitorContext) {
     .action(async (flags) => {
       if (flags.json !== true) context.say('Tokens:');
       await printTokens(context, flags);
-      // A plain collector has no page, and so no browsers.
-      if (context.usesOwnCollector() && !(await context.local.hasHistory())) return;
+      // A collector has no page, and so no browsers.
+      if (context.usesOwnServer() && !(await context.local.hasHistory())) return;
       if (flags.json !== true) context.say('Browsers:');
       await printBrowsers(context, flags);
     });

@@ -31,7 +31,7 @@ export async function createPageAddress(
   const { url, token } = await findEndpoint(context, flags);
   const api = connect(context, { url, token }, { missing: "doesn't serve the page" });
   if (token === undefined) {
-    // This request only checks that a collector answers at `url`.
+    // This request only checks that a monitor answers at `url`.
     await api.call('GET /api/sessions', { limit: 1 });
     if (phone === true) {
       throw new CliError('--phone needs a token. Set AEP_TOKEN to one that this monitor accepts');

@@ -22,7 +22,7 @@ export function agentFolder(context: MonitorContext): string {
   return findAgentFolder() ?? context.findCwd() ?? '/';
 }
 
-/** Returns where the collectors that agents start for themselves keep their data. */
+/** Returns where the servers that agents start for themselves keep their data. */
 export function scratchRoot(): string {
   return realPath(join(stateFolder({ home: homedir(), env: {} }), 'scratch'));
 }

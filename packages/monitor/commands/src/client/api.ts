@@ -1,4 +1,4 @@
-// Sends requests to a collector, and turns failures into messages for the terminal.
+// Sends requests to a monitor, and turns failures into messages for the terminal.
 import {
   CliError,
   describeCause,
@@ -7,7 +7,7 @@ import {
   type Endpoint,
   EXIT,
 } from '@aepkit/commands';
-import { describeWatching } from '@aepkit/history/storage/running-collector';
+import { describeWatching } from '@aepkit/history/storage/running-server';
 import type { Routes } from '@aepkit/model/api';
 import { ApiError, type Client, createClient, toApiError } from '@aepkit/model/api/client';
 import { type BufferedResponse, nodeFetch } from '@aepkit/model/api/node';
@@ -35,7 +35,7 @@ export class RequestError extends CliError {
   }
 }
 
-/** Returns a client for a collector's API. Its calls reject with {@link RequestError}. */
+/** Returns a client for a monitor's API. Its calls reject with {@link RequestError}. */
 export function connect(
   context: MonitorContext,
   { url, token }: Endpoint,

@@ -1,5 +1,5 @@
-// A sandbox can hide the collector's process, port and data folder, so `aep` may not find a
-// collector that is in fact running.
+// A sandbox can hide the monitor's process, port and data folder, so `aep` may not find a
+// monitor that is in fact running.
 import { accessSync, constants } from 'node:fs';
 
 import { findRunningAgent } from '@aepkit/agents/running-agent';
@@ -7,7 +7,7 @@ import { errorCode } from '@aepkit/utils/files';
 
 import type { MonitorContext } from '../context.js';
 
-/** Shown instead of claiming that the collector isn't running. */
+/** Shown instead of claiming that the monitor isn't running. */
 export const SANDBOX_ADVICE =
   "A sandbox may be hiding the monitor from this command. If you aren't in one, start it with: aep monitor";
 

@@ -7,8 +7,8 @@ import { checkConfiguration } from '@aepkit/endpoint';
 import { resolvePlugins } from '@aepkit/endpoint/internal';
 import { Argument, Command } from '@commander-js/extra-typings';
 
-import { rejectCollectorSettings, rejectMonitorSettings } from '../collector/wrong-server.js';
 import type { MonitorContext } from '../context.js';
+import { rejectCollectorSettings, rejectMonitorSettings } from '../servers/wrong-server.js';
 import { testNotificationCommand } from './test-notification.js';
 
 const introduction = (

@@ -20,7 +20,7 @@ export function testNotificationCommand(context: MonitorContext) {
     .addHelpText('after', AFTER_HELP)
     .option(...URL_FLAG)
     .action(async (flags) => {
-      // Let the collector send them, since its environment may differ from this terminal's.
+      // Let the monitor send them, since its environment may differ from this terminal's.
       const api = connect(context, await findEndpoint(context, flags), {
         missing: 'cannot notify',
       });

@@ -29,7 +29,7 @@ export async function handOff(
   { session: { sessionId, state }, to, isPrintOnly }: Handoff,
 ): Promise<void> {
   const { name: agent, title } = await findAgent(context, to);
-  // Only the collector knows which secrets it has seen, so it has to write the text.
+  // Only the monitor knows which secrets it has seen, so it has to write the text.
   if (history.isOffline) {
     throw new CliError('a handoff needs the monitor. Start it with: aep monitor start');
   }

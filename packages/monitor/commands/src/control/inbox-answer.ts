@@ -132,7 +132,7 @@ async function rejectDetours(context: MonitorContext, endpoint: Endpoint, reques
 function validateAnswer(request: AepEvent, answer: JsonObject): boolean {
   const verdict = checkAnswer(request, answer);
   if (verdict.type === 'valid') {
-    // The collector checks this, too. But at `metadata`, its rejection cannot say why.
+    // The monitor checks this, too. But at `metadata`, its rejection cannot say why.
     const problem = findAllowProblem(shownIn(request.data), true);
     const allows = needsWholeText(request.data, verdict.answer.option);
     if (!allows || problem === undefined) return allows;

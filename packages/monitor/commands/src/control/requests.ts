@@ -1,5 +1,5 @@
-// Where `aep inbox` gets open requests and sends its decisions. With a collector, it uses the same
-// routes as the page. With a relay or a restricted token, it has to work from Events.
+// Where `aep inbox` gets open requests and sends its decisions. With the monitor, it uses the same
+// routes as the page. With another server or a restricted token, it has to work from Events.
 import { OpenRequests, REQUEST_TYPES } from '@aepkit/client/control';
 import type { Endpoint } from '@aepkit/commands';
 import { type Deliver, storedEvents } from '@aepkit/commands/control';
@@ -44,7 +44,7 @@ export async function openRequests(
 ): Promise<Requests> {
   try {
     await connect(context, endpoint).call('GET /api/requests', { limit: 1 });
-    return new CollectorRequests(context, endpoint, sessions);
+    return new MonitorRequests(context, endpoint, sessions);
   } catch (error) {
     if (!(error instanceof RequestError) || (error.cause.status ?? 0) >= 500) throw error;
     return createEventRequests(context, endpoint, sessions);
@@ -82,7 +82,7 @@ function createEventRequests(
   };
 }
 
-class CollectorRequests implements Requests {
+class MonitorRequests implements Requests {
   readonly #api: ReturnType<typeof connect>;
   readonly #sessions: readonly string[] | undefined;
   /** Oldest first, keyed by session number and Event id. */
@@ -180,7 +180,7 @@ function hasExpired({ data }: AepEvent): boolean {
   return Date.parse(ownString(data, 'expires_at') ?? '') <= Date.now();
 }
 
-/** Returns why the collector didn't pass a decision on, or undefined if it did. */
+/** Returns why the monitor didn't pass a decision on, or undefined if it did. */
 function toRefusal(error: unknown): Awaited<ReturnType<Deliver>> {
   if (!(error instanceof RequestError)) throw error;
   const { code, status = 500, body } = error.cause;

@@ -80,9 +80,9 @@ async function offerUnusedTerminals(context: MonitorContext, flags: ResumeFlags)
   return socket !== 'other';
 }
 
-/** A remote collector's terminals and folders aren't on this machine. */
+/** A remote monitor's terminals and folders aren't on this machine. */
 function isLocal(context: MonitorContext, flags: ResumeFlags): boolean {
-  return flags.print !== true && context.usesOwnCollector(flags);
+  return flags.print !== true && context.usesOwnServer(flags);
 }
 
 function hasUnpauseFlag(flags: ResumeFlags): boolean {

@@ -1,4 +1,4 @@
-// Starts an agent in a private tmux server and attaches to it. This works without a collector.
+// Starts an agent in a private tmux server and attaches to it. This works without a monitor.
 import { once } from 'node:events';
 
 import { explainIgnoredProgram, startProgram } from '@aepkit/agents/installation/programs';

@@ -83,7 +83,7 @@ async function exportEvents(
   const selection = { filter: toFilter(await expandSessionIds(context, flags)), since, until };
   const events =
     data === undefined
-      ? collectorEvents(context, await findEndpoint(context, flags), selection, signal)
+      ? monitorEvents(context, await findEndpoint(context, flags), selection, signal)
       : folderEvents(data, selection);
 
   let count = 0;
@@ -168,11 +168,11 @@ interface Selection {
 const PAGE_TIMEOUT_MS = 120_000;
 
 /**
- * Yields the Events that the collector had when the first page was requested.
+ * Yields the Events that the monitor had when the first page was requested.
  *
  * @throws {@link CliError} if a page is invalid or incomplete
  */
-async function* collectorEvents(
+async function* monitorEvents(
   context: MonitorContext,
   endpoint: Endpoint,
   selection: Selection,
@@ -224,7 +224,7 @@ function parseInteger(header: unknown): number {
   return /^\d{1,15}$/.test(String(header)) ? Number(header) : NaN;
 }
 
-/** Yields a data folder's Events. This is safe while a collector is running. */
+/** Yields a data folder's Events. This is safe while a monitor is running. */
 async function* folderEvents(
   folder: string,
   { filter, ...range }: Selection,

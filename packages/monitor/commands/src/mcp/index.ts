@@ -21,7 +21,7 @@ import {
 } from './tools.js';
 
 export interface HistoryServerOptions {
-  /** A collector client with permission to read content. */
+  /** A monitor client with permission to read content. */
   readonly client: Pick<Client, 'call'>;
   /** The agent's working folder, whose Git repository is the project. */
   readonly folder: string;

@@ -1,4 +1,4 @@
-// The collector applies the agent's scope, so totals cover only its project.
+// The monitor applies the agent's scope, so totals cover only its project.
 import type { Cost, CostFinding, Insights } from '@aepkit/model/api';
 import * as z from 'zod';
 

@@ -3,7 +3,7 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 
 import { createApp } from '@aepkit/endpoint/internal';
-import { describeStop } from '@aepkit/history/storage/running-collector';
+import { describeStop } from '@aepkit/history/storage/running-server';
 import { DEMO_PATHS, serveDemo } from '@aepkit/monitor-plugins/core';
 import { Command } from '@commander-js/extra-typings';
 import { getRequestListener } from '@hono/node-server';

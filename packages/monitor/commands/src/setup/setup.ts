@@ -8,7 +8,7 @@ import {
 } from '@aepkit/agents/hooks';
 import { escapeText, findEndpoint, pastTime } from '@aepkit/commands';
 import { dataSettings, loadSomeSettings, saveSettings } from '@aepkit/config/internal';
-import { findCollector } from '@aepkit/history/storage/running-collector';
+import { findRunningServer } from '@aepkit/history/storage/running-server';
 import { hookSettings } from '@aepkit/monitor-plugins/live/settings';
 import { Command } from '@commander-js/extra-typings';
 
@@ -16,11 +16,11 @@ import { createPageAddress } from '../access/pair.js';
 import { offerAddOns } from '../agents/add-ons.js';
 import { confirmChange, findAgents } from '../agents/agent-hooks.js';
 import { connect } from '../client/api.js';
-import { startInBackground } from '../collector/start.js';
-import { requireMonitor } from '../collector/wrong-server.js';
 import type { MonitorContext } from '../context.js';
 import { importHistory } from '../history/import-history.js';
 import { choose } from '../prompts.js';
+import { startInBackground } from '../servers/start.js';
+import { requireMonitor } from '../servers/wrong-server.js';
 
 export function setupCommand(context: MonitorContext) {
   return (
@@ -50,7 +50,7 @@ async function setup(context: MonitorContext): Promise<void> {
   await saveSettings(hookSettings, context.settingsFile, { autostart });
   await offerCommand(context);
   await context.print(`\nYour settings are in ${escapeText(context.settingsFile)}`);
-  if ((await findCollector(values.data)) === undefined) {
+  if ((await findRunningServer(values.data)) === undefined) {
     if (!autostart) {
       const aep = await context.installation.commandName();
       await context.print(

@@ -28,7 +28,7 @@ export async function endStartedAgent(
   }
 }
 
-/** Only the collector can stop a turn that runs in an agent's background service. */
+/** Only the monitor can stop a turn that runs in an agent's background service. */
 async function endSession(history: HistoryClient, { agent, session }: PrivateTerminal) {
   if (session === undefined) return;
   const matches = await history.find(session);

@@ -8,15 +8,15 @@ import { installPaths, UserData } from '@aepkit/agents/installation';
 import { CliError, EXIT, type FlagsOf } from '@aepkit/commands';
 import { dataFolder } from '@aepkit/config/internal/folders';
 import { DATA_LAYOUT } from '@aepkit/history/storage/data-folder';
-import { stopCollector } from '@aepkit/history/storage/running-collector';
+import { stopServer } from '@aepkit/history/storage/running-server';
 import { listPrivateTerminals } from '@aepkit/monitor-plugins/live/launch';
 import { removeTunnel } from '@aepkit/monitor-plugins/tailscale';
 import { errorMessage } from '@aepkit/utils';
 import { Command } from '@commander-js/extra-typings';
 
-import { uninstallService } from '../collector/collector-service.js';
 import type { MonitorContext } from '../context.js';
 import { confirm } from '../prompts.js';
+import { uninstallService } from '../servers/monitor-service.js';
 import { describeStartedAgent, endStartedAgent } from './started-agents.js';
 
 export function uninstallCommand(context: MonitorContext) {
@@ -43,20 +43,20 @@ async function uninstall(context: MonitorContext, flags: UninstallFlags): Promis
     throw new CliError('nothing was changed');
   }
 
-  // Do this first, because it needs the hooks and the collector.
+  // Do this first, because it needs the hooks and the monitor.
   const agents = await offerToEndAgents(context, data, flags);
   const { failures, remains } = await disconnectAgents(context, data);
   for (const folder of new Set([hookFolder(data), hookFolder()])) await removeHookPrograms(folder);
   if (await uninstallService(data)) context.say('Removed the service.');
-  if (await stopCollector(data)) context.say('Stopped aepkit.');
+  if (await stopServer(data)) context.say('Stopped aepkit.');
   failures.push(...(await unpairPhone(context, data)));
 
   const userData = new UserData(data, context.app.main, DATA_LAYOUT);
   const dataPaths = userData.listPaths();
   const isDeleting = dataPaths.length > 0 && (await shouldDeleteData(context, dataPaths, flags));
   if (isDeleting) {
-    // The default data folder is deleted too, and a second collector may be using it.
-    await stopCollector(dataFolder());
+    // The default data folder is deleted too, and a second server may be using it.
+    await stopServer(dataFolder());
     await userData.delete();
     context.say('Deleted history and settings.');
   }

@@ -1,13 +1,13 @@
 import { tempDir } from '@aepkit/testkit';
 import { expect, it } from 'vitest';
 
-import { aepIn, startCollector } from '../support.js';
+import { aepIn, startMonitor } from '../support.js';
 
 it('aep access pair lets a browser in, and aep access list browsers lists it and takes its rights away', async () => {
   await using home = await tempDir();
   const aep = aepIn(home.path);
-  await using collector = await startCollector(aep);
-  const { url } = collector;
+  await using monitor = await startMonitor(aep);
+  const { url } = monitor;
   const run = (...args: readonly string[]) => aep.run([...args, '--url', url]);
   const code = /#code=([\w-]+)$/m.exec((await run('access', 'pair')).stdout)?.[1];
   const { publicKey } = await crypto.subtle.generateKey(

@@ -2,12 +2,12 @@ import { createTestHost } from '@aepkit/commands/testing';
 import { tempDir } from '@aepkit/testkit';
 import { expect, it, vi } from 'vitest';
 
-import { aepIn, createContext, startCollector } from '../support.js';
+import { aepIn, createContext, startMonitor } from '../support.js';
 
 it('aep open starts the browser with the address that it prints, and aep access pair does not', async () => {
   await using home = await tempDir();
   const aep = aepIn(home.path);
-  await using _collector = await startCollector(aep);
+  await using _monitor = await startMonitor(aep);
   using openBrowser = vi.spyOn(createContext(createTestHost()).app, 'openBrowser');
 
   expect((await aep.run(['access', 'pair'])).stdout).toContain('#code=');

@@ -4,7 +4,7 @@ import { expect, it } from 'vitest';
 
 import { aepIn } from '../support.js';
 
-it('emit - sends each line at once, and outlasts bad lines, a restart of the collector and Ctrl-C', async () => {
+it('emit - sends each line at once, and outlasts bad lines, a restart of the monitor and Ctrl-C', async () => {
   await using home = await tempDir();
   const data = home.file('data');
   const first = await startMonitor({ port: await reservePort(), data });
@@ -17,8 +17,8 @@ it('emit - sends each line at once, and outlasts bad lines, a restart of the col
   const emit = aepIn(home.path).start(['emit', '-'], { env: { AEP_DATA: data } });
   const [a, b, c, d] = buildSession(4, { session: 's' }).map(({ json }) => `${json}\n`);
   const write = (text = '') => emit.stdin.write(text);
-  const stored = (collector: Monitor, count: number) =>
-    expect.poll(() => collector.stats().admitted).toBe(count);
+  const stored = (monitor: Monitor, count: number) =>
+    expect.poll(() => monitor.stats().admitted).toBe(count);
 
   write(a);
   await stored(first, 2);

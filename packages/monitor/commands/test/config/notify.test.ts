@@ -5,7 +5,7 @@ import { needs } from '@aepkit/testkit/system';
 import { renderUnicodeCompact } from 'uqr';
 import { expect, it } from 'vitest';
 
-import { aepIn, SETTINGS, startCollector } from '../support.js';
+import { aepIn, SETTINGS, startMonitor } from '../support.js';
 
 function notifyWith(code: string): string {
   return `notify-command = ${JSON.stringify([process.execPath, '-e', code])}`;
@@ -19,8 +19,8 @@ it('aep config test-notification tries the settings as they are now, and aep acc
   const configure = (line: string): Promise<void> =>
     writeFile(home.file(SETTINGS), `public-url = ["http://aep.localhost"]\n${line}\n`);
   await configure('');
-  const collector = await startCollector(aep);
-  const run = (...args: readonly string[]) => aep.run([...args, '--url', collector.url]);
+  const monitor = await startMonitor(aep);
+  const run = (...args: readonly string[]) => aep.run([...args, '--url', monitor.url]);
   try {
     expect(await run('config', 'test-notification')).toMatchObject({
       code: 1,
@@ -45,6 +45,6 @@ it('aep config test-notification tries the settings as they are now, and aep acc
     expect(stdout).toMatch(/^http:\/\/aep\.localhost\/\S*#code=/);
     expect(stderr).toContain(renderUnicodeCompact(stdout.trim(), { border: 3 }));
   } finally {
-    await collector.close();
+    await monitor.close();
   }
 });

@@ -3,19 +3,17 @@ import type { AepEvent } from '@aepkit/envelope';
 import { startRelay } from '@aepkit/relay';
 import { buildWire, tempDir } from '@aepkit/testkit';
 
-import { aepIn, startCollector } from '../support.js';
+import { aepIn, startMonitor } from '../support.js';
 
 const TOKEN = 't'.repeat(43);
 const ACCEPTS = ['control.cancel', 'control.pause', 'control.resume', 'control.attention.respond'];
 
-/** Starts a collector or a relay, and returns an `aep` that can control its agents. */
-export async function startEndpoint(kind: 'collector' | 'relay') {
+/** Starts a monitor or a relay, and returns an `aep` that can control its agents. */
+export async function startEndpoint(kind: 'monitor' | 'relay') {
   const home = await tempDir();
   const settings = { port: 0, token: TOKEN, 'shutdown-ms': 0 };
   const endpoint =
-    kind === 'relay'
-      ? await startRelay(settings)
-      : await startCollector(aepIn(home.path), settings);
+    kind === 'relay' ? await startRelay(settings) : await startMonitor(aepIn(home.path), settings);
   const clients: SocketClient[] = [];
 
   /** Connects an agent that accepts every command for its session, and records it. */

@@ -6,7 +6,7 @@ import { tempDir } from '@aepkit/testkit';
 import { needs } from '@aepkit/testkit/system';
 import { afterAll, beforeEach, expect, it } from 'vitest';
 
-import { aepIn, startCollector } from '../support.js';
+import { aepIn, startMonitor } from '../support.js';
 
 const ARROW_UP = '\u001b[A';
 
@@ -14,15 +14,15 @@ const home = await tempDir();
 for (const folder of ['bin', 'shop']) mkdirSync(home.file(folder));
 writeFileSync(home.file('bin/codex'), '#!/bin/sh', { mode: 0o700 });
 const aep = aepIn(home.path, { PATH: home.file('bin') });
-const collector = await startCollector(aep, { capture: 'redacted' });
-afterAll(() => collector.close().then(home.remove));
+const monitor = await startMonitor(aep, { capture: 'redacted' });
+afterAll(() => monitor.close().then(home.remove));
 beforeEach(() => needs('sh'));
 
 async function report(session: string, ...hooks: string[]): Promise<void> {
   for (const name of hooks) {
     const call = { session_id: session, hook_event_name: name, cwd: home.file('shop') };
     const body = JSON.stringify({ ...call, prompt: 'Fix the cart' });
-    await fetchAsHook(`${collector.url}/hooks/claude-code`, { body, home: home.path });
+    await fetchAsHook(`${monitor.url}/hooks/claude-code`, { body, home: home.path });
   }
 }
 await report('idle', 'SessionStart', 'UserPromptSubmit', 'Stop');

@@ -1,4 +1,4 @@
-// The dialogue against a relay. `integration/control` covers collectors and terminals.
+// The dialogue against a relay. `integration/control` covers monitors and terminals.
 import { createTestHost } from '@aepkit/commands/testing';
 import { createId } from '@aepkit/envelope';
 import { HAS_DETOURS } from '@aepkit/model/preview';

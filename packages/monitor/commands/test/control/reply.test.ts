@@ -3,7 +3,7 @@ import { tempDir } from '@aepkit/testkit';
 import { describe, expect, it } from 'vitest';
 
 import { fakeApi } from '../fake-api.js';
-import { aepIn, postEvents, startCollector } from '../support.js';
+import { aepIn, postEvents, startMonitor } from '../support.js';
 
 const REPLIES = '/api/sessions/7/replies';
 const EARLIER: Reply = {
@@ -22,7 +22,7 @@ interface Scenario extends Partial<ReplyState> {
   readonly continuedIn?: { readonly sessionId: number };
 }
 
-/** Runs `aep reply 3f2a` against a scripted collector. */
+/** Runs `aep reply 3f2a` against a scripted monitor. */
 async function reply(
   args: readonly string[],
   { steps = [{ state: 'arrived' }], input = '', terminal, continuedIn, ...state }: Scenario = {},
@@ -84,7 +84,7 @@ describe('sending', () => {
     });
   });
 
-  it('aep reply names the reply that it follows, so the collector can detect a crossed one', async () => {
+  it('aep reply names the reply that it follows, so the monitor can detect a crossed one', async () => {
     const { writes } = await reply(['Go'], { latest: EARLIER });
     expect(writes[0]?.body).toMatchObject({ after: EARLIER.id });
   });
@@ -115,12 +115,12 @@ describe('sending', () => {
     expect(await reply(args, { latest: EARLIER })).toMatchObject({ code: 2, writes: [] });
   });
 
-  it('aep reply needs a running collector, although it finds the session in the data folder', async () => {
+  it('aep reply needs a running monitor, although it finds the session in the data folder', async () => {
     await using home = await tempDir();
     const aep = aepIn(home.path);
-    const collector = await startCollector(aep);
-    await postEvents(collector, [{ session: 'stored', type: 'run.started', data: {} }]);
-    await collector.close();
+    const monitor = await startMonitor(aep);
+    await postEvents(monitor, [{ session: 'stored', type: 'run.started', data: {} }]);
+    await monitor.close();
     expect(await aep.run(['reply', 'stored', 'Go'], { env: { AEP_PORT: '9' } })).toMatchObject({
       code: 1,
       stderr: expect.stringContaining('a reply needs a running monitor'),

@@ -1,4 +1,4 @@
-// How `aep inbox` copes with a collector that refuses, fails, or has lost a request.
+// How `aep inbox` copes with a monitor that refuses, fails, or has lost a request.
 import { createTestHost } from '@aepkit/commands/testing';
 import { SHOWN_IN } from '@aepkit/taxonomy/internal';
 import { buildEvent } from '@aepkit/testkit';
@@ -32,7 +32,7 @@ async function decide(response: Failure) {
   return await deliver?.({ id: 'c1' } as Parameters<typeof deliver>[0]);
 }
 
-it("a failing collector isn't mistaken for a relay", async () => {
+it("a failing monitor isn't mistaken for a relay", async () => {
   const endpoint = await serve({ 'GET /api/requests': () => new Failure(500) });
   await expect(openRequests(context, endpoint)).rejects.toMatchObject({ cause: { status: 500 } });
 });

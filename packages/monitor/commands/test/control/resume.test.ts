@@ -25,7 +25,7 @@ const SESSION = {
 
 beforeEach(() => needs('sh'));
 
-/** Sets up the user's collector, and a private terminal that shows the session `shown`. */
+/** Sets up the user's monitor, and a private terminal that shows the session `shown`. */
 async function setUp({ shown = 'other', session = {}, program = 'kitty' }) {
   const home = await tempDir();
   const about = Buffer.from('{"agent":"codex","folder":"/shop"}').toString('base64url');

@@ -3,7 +3,7 @@ import { type AepEvent, createId } from '@aepkit/envelope';
 import { buildWire, type EventOverrides, tempDir } from '@aepkit/testkit';
 import { afterAll, onTestFinished } from 'vitest';
 
-import { aepIn, startCollector } from '../support.js';
+import { aepIn, startMonitor } from '../support.js';
 
 /** Returns the Events with which an agent reacts to a command. */
 export type React = (command: AepEvent) => readonly EventOverrides[];
@@ -22,14 +22,14 @@ export const reject = ({ id }: AepEvent, reason: string): EventOverrides => ({
 
 const ACCEPTS = ['control.cancel', 'control.pause', 'control.resume', 'control.attention.respond'];
 
-/** Starts a collector for a test file. Each test connects agents with sessions of their own. */
+/** Starts a monitor for a test file. Each test connects agents with sessions of their own. */
 export async function startWorld() {
   const home = await tempDir();
   const aep = aepIn(home.path);
   const { stdout } = await aep.run('access create-token laptop --scope emit'.split(' '));
   const token = stdout.trim();
-  const collector = await startCollector(aep);
-  afterAll(() => collector.close().then(home.remove));
+  const monitor = await startMonitor(aep);
+  afterAll(() => monitor.close().then(home.remove));
 
   async function connectAgent(
     react: React = (command) => [accept(command)],
@@ -38,7 +38,7 @@ export async function startWorld() {
     const commands: AepEvent[] = [];
     const source = `aep://test/agent/${agent}/session/${session}`;
     let seq = 0;
-    const client = connect(collector.url, {
+    const client = connect(monitor.url, {
       token,
       role: 'emitter',
       identity: { agent },

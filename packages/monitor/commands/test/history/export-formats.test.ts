@@ -28,13 +28,13 @@ const exportAs = async (...flags: string[]) =>
 
 beforeAll(async () => {
   dir = await tempDir();
-  const collector = await startMonitor({ port: 0, data: dir.file('source'), spool: 'off' });
-  await fetch(`${collector.url}/events`, {
+  const monitor = await startMonitor({ port: 0, data: dir.file('source'), spool: 'off' });
+  await fetch(`${monitor.url}/events`, {
     method: 'POST',
     headers: { 'aep-version': '0.1', 'content-type': 'application/x-ndjson' },
     body: EVENTS.map(({ json }) => json).join('\n'),
   });
-  await collector.close();
+  await monitor.close();
   return dir.remove;
 });
 
@@ -58,10 +58,10 @@ it('aep history import restores exported CloudEvents from lines and batches, and
   const [first, ...others] = (await exportAs('cloudevents')).trim().split('\n');
   writeFileSync(dir.file('lines'), `${first}\n\n{"type":"com.shop.paid"}\n{broken`);
   writeFileSync(dir.file('batch'), JSON.stringify(JSON.parse(`[${others.join()}]`), null, 2));
-  const collector = await startMonitor({ port: 0, data: dir.file('target'), spool: 'off' });
-  onTestFinished(() => collector.close());
+  const monitor = await startMonitor({ port: 0, data: dir.file('target'), spool: 'off' });
+  onTestFinished(() => monitor.close());
 
-  const flags = ['--url', collector.url, '--format', 'cloudevents', '--keep-going'];
+  const flags = ['--url', monitor.url, '--format', 'cloudevents', '--keep-going'];
   const { code, stderr } = await aep(
     'history',
     'import',

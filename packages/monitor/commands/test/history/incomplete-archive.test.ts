@@ -13,7 +13,7 @@ import { aepIn } from '../support.js';
 type Answer = (response: ServerResponse, request: IncomingMessage) => void;
 
 /** Sends the given answers, one per request. The last one is repeated. */
-async function fakeCollector(
+async function fakeMonitor(
   ...answers: readonly Answer[]
 ): Promise<AsyncDisposable & { readonly url: string; requests(): number }> {
   let requests = 0;
@@ -103,7 +103,7 @@ describe('an incomplete export', () => {
     ],
   ])('export fails and leaves no files if the answer %s', async (_, answers) => {
     await using home = await tempDir();
-    await using fake = await fakeCollector(...answers);
+    await using fake = await fakeMonitor(...answers);
     const { code, stdout, stderr } = await aepIn(home.path).run([
       'history',
       'export',
@@ -122,7 +122,7 @@ describe('an incomplete export', () => {
 
   it('a failed export with --force keeps the old one', async () => {
     await using home = await tempDir();
-    await using fake = await fakeCollector(page(), first, page({ 'aep-count': '4' }));
+    await using fake = await fakeMonitor(page(), first, page({ 'aep-count': '4' }));
     const aep = aepIn(home.path);
     expect((await aep.run(['history', 'export', home.file('out'), '--url', fake.url])).code).toBe(
       0,
@@ -145,7 +145,7 @@ describe('an incomplete export', () => {
     }
     try {
       const events = buildSession(600, { data: { text: 'x'.repeat(500) } });
-      await using fake = await fakeCollector(
+      await using fake = await fakeMonitor(
         page({ 'aep-count': '600' }, events.map(({ json }) => `${json}\n`).join('')),
       );
       const { code, stderr } = await aepIn(home.path).run([
@@ -171,7 +171,7 @@ describe('an incomplete export', () => {
 });
 
 describe('an incomplete import', () => {
-  it('import explains if the other side is not a collector', async () => {
+  it('import explains if the other side is not a monitor', async () => {
     await using home = await tempDir();
     const input = `${buildWire().json}\n`;
     for (const [status, reason] of [
@@ -179,7 +179,7 @@ describe('an incomplete import', () => {
       [200, 'unexpected-response'],
       [401, 'unauthorized'],
     ] as const) {
-      await using fake = await fakeCollector((response) => response.writeHead(status).end('{}'));
+      await using fake = await fakeMonitor((response) => response.writeHead(status).end('{}'));
       const { code, stderr } = await aepIn(home.path).run(
         ['history', 'import', '-', '--url', fake.url],
         {
@@ -188,7 +188,7 @@ describe('an incomplete import', () => {
       );
       expect([code, stderr]).toEqual([1, expect.stringContaining(reason)]);
     }
-    await using odd = await fakeCollector((response) =>
+    await using odd = await fakeMonitor((response) =>
       response.writeHead(202, { 'aep-duplicates': '-5e999' }).end('not JSON'),
     );
     const { code, stderr } = await aepIn(home.path).run(

@@ -1,7 +1,7 @@
 import { buildWire, tempDir } from '@aepkit/testkit';
 import { expect, it } from 'vitest';
 
-import { aepIn, startCollector } from '../support.js';
+import { aepIn, startMonitor } from '../support.js';
 
 const headers = { 'content-type': 'application/json', 'aep-version': '0.1' };
 
@@ -9,10 +9,10 @@ it('history repair and restore warn that the next start can remove the old histo
   await using home = await tempDir();
   const aep = aepIn(home.path);
   const [env, copy] = [{ AEP_DATA: home.file('data') }, home.file('copy.sqlite')];
-  const collector = await startCollector(aep, { data: env.AEP_DATA });
-  await fetch(`${collector.url}/events`, { method: 'POST', body: buildWire().json, headers });
+  const monitor = await startMonitor(aep, { data: env.AEP_DATA });
+  await fetch(`${monitor.url}/events`, { method: 'POST', body: buildWire().json, headers });
   await aep.run(['history', 'backup', copy], { env });
-  await collector.close();
+  await monitor.close();
   for (const command of [
     ['history', 'repair'],
     ['history', 'restore', copy, '--json'],

@@ -25,8 +25,8 @@ const MINE = {
 };
 const FOREIGN = { ...MINE, sessionId: 2, session: 'foreign', folder: '/bank' };
 
-/** The collector ignores the scope here, so only the selection keeps `/bank` out. */
-function withCollector(respond: (route: string) => object) {
+/** The monitor ignores the scope here, so only the selection keeps `/bank` out. */
+function withMonitor(respond: (route: string) => object) {
   const call = vi.fn((route: string) => Promise.resolve(respond(route)));
   const context: ToolContext = {
     client: { call } as unknown as ToolContext['client'],
@@ -44,7 +44,7 @@ it('a search leaves out other projects, whatever its filter says', async () => {
     { session: FOREIGN, hits: [{ time: 0, text: 'salaries' }] },
     { session: MINE, hits: [{ time: 0, text: 'prices' }] },
   ];
-  const { call, context } = withCollector(() => ({ results }));
+  const { call, context } = withMonitor(() => ({ results }));
   const input = SEARCH_INPUT.parse({ query: 'round', project: 'bank', since: '2026-01-31' });
   expect(await searchHistory(context, input)).toMatchObject({
     results: [{ session: 'mine', hits: [{ text: 'prices' }] }],
@@ -58,7 +58,7 @@ it('a search leaves out other projects, whatever its filter says', async () => {
 });
 
 it('a list stops after ten pages of foreign sessions, and says where to continue', async () => {
-  const { call, context } = withCollector(() => ({ sessions: [FOREIGN], next: '5' }));
+  const { call, context } = withMonitor(() => ({ sessions: [FOREIGN], next: '5' }));
   expect(await listRecentSessions(context, LIST_INPUT.parse({}))).toEqual({
     sessions: [],
     next: '5',
@@ -67,7 +67,7 @@ it('a list stops after ten pages of foreign sessions, and says where to continue
 });
 
 it.each(['foreign', 'missing'])('reading a %s session fails the same way', async (session) => {
-  const { context } = withCollector(() => ({ sessions: [FOREIGN] }));
+  const { context } = withMonitor(() => ({ sessions: [FOREIGN] }));
   await expect(readSession(context, READ_INPUT.parse({ session }))).rejects.toThrow(
     'found no such session. Searched: the shop',
   );
@@ -75,7 +75,7 @@ it.each(['foreign', 'missing'])('reading a %s session fails the same way', async
 
 it('a long conversation is cut to what an agent accepts, and says where to continue', async () => {
   const item = { kind: 'text', text: 'x'.repeat(12_000), chars: 12_000 };
-  const { context } = withCollector((route) =>
+  const { context } = withMonitor((route) =>
     route.endsWith('/conversation')
       ? { total: 7, from: 4, items: [item, item, item] }
       : { sessions: [MINE] },

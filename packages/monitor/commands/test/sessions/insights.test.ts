@@ -1,13 +1,13 @@
 import { tempDir } from '@aepkit/testkit';
 import { afterAll, expect, it } from 'vitest';
 
-import { aepIn, postEvents, startCollector } from '../support.js';
+import { aepIn, postEvents, startMonitor } from '../support.js';
 
 const home = await tempDir();
 const aep = aepIn(home.path);
-const collector = await startCollector(aep);
+const monitor = await startMonitor(aep);
 afterAll(async () => {
-  await collector.close();
+  await monitor.close();
   await home.remove();
 });
 
@@ -27,7 +27,7 @@ async function addSession(session: string, daysAgo: number, call: object) {
     { type: 'tool.failed', data: call },
   ];
   await postEvents(
-    collector,
+    monitor,
     events.map((event) => ({ ...event, session, time })),
   );
 }

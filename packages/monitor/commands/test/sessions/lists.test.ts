@@ -7,13 +7,13 @@ import { tempDir } from '@aepkit/testkit';
 import { lines } from '@aepkit/testkit/commands';
 import { afterAll, expect, it } from 'vitest';
 
-import { aepIn, postEvents, startCollector } from '../support.js';
+import { aepIn, postEvents, startMonitor } from '../support.js';
 
 const home = await tempDir();
 const aep = aepIn(home.path);
-const collector = await startCollector(aep);
+const monitor = await startMonitor(aep);
 afterAll(async () => {
-  await collector.close();
+  await monitor.close();
   await home.remove();
 });
 
@@ -44,7 +44,7 @@ for (const [session, agent, cwd, prompt, ...rest] of [
     ...rest,
   ];
   await postEvents(
-    collector,
+    monitor,
     events.map((event) => ({ ...event, session, agent })),
   );
 }
@@ -144,7 +144,7 @@ it('in a terminal, a person picks among the sessions that match', async () => {
   expect((await terminal.exit).stdout).toMatch(/You +Fix the login\s+1 hit in 1 session/);
 });
 
-it('a search waits while the collector catches up', async () => {
+it('a search waits while the monitor catches up', async () => {
   const empty = JSON.stringify({ results: [], total: {} });
   const responses = [[503, '{"error":"catching-up"}'] as const, [200, empty] as const];
   await using server = createServer(({ url = '' }, response) => {

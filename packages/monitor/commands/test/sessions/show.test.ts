@@ -1,12 +1,12 @@
 import { tempDir } from '@aepkit/testkit';
 import { afterAll, expect, it } from 'vitest';
 
-import { aepIn, postEvents, startCollector } from '../support.js';
+import { aepIn, postEvents, startMonitor } from '../support.js';
 
 const home = await tempDir();
 const aep = aepIn(home.path);
-const collector = await startCollector(aep);
-afterAll(() => collector.close().then(home.remove));
+const monitor = await startMonitor(aep);
+afterAll(() => monitor.close().then(home.remove));
 
 function edit(run: string, ...lines: string[]) {
   const tool = { name: 'Edit', call_id: run };
@@ -17,7 +17,7 @@ function edit(run: string, ...lines: string[]) {
   ];
 }
 
-await postEvents(collector, [
+await postEvents(monitor, [
   { type: 'run.started', run: 'r1', data: { prompt: 'Count the <b>apples</b>' } },
   ...edit('r1', '-1', '+2'),
   { type: 'run.finished', run: 'r1', data: { summary: 'There are **three**.\u001b[2J' } },
@@ -80,7 +80,7 @@ it('show rejects --format together with --json', async () => {
 
 it('show links the two sessions of a handoff', async () => {
   const handoff = { type: 'x.codex.session.handoff', subject: 's1' };
-  await postEvents(collector, [{ ...handoff, agent: 'codex', session: 'next' }]);
+  await postEvents(monitor, [{ ...handoff, agent: 'codex', session: 'next' }]);
   expect((await show()).stdout).toContain('\nContinued in Codex: aep show 2\n');
   expect((await aep.run(['show', '2'])).stdout).toMatch(/\nContinued from .*: aep show 1\n/);
 });
@@ -88,7 +88,7 @@ it('show links the two sessions of a handoff', async () => {
 it.each(['text', 'markdown'])(
   "a session without a prompt isn't called unsaved in %s",
   async (format) => {
-    await postEvents(collector, [
+    await postEvents(monitor, [
       { type: 'session.started', session: format, agent: 'codex', data: {} },
     ]);
     const { code, stdout } = await aep.run(['show', format, '--format', format]);

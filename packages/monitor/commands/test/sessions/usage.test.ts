@@ -5,7 +5,7 @@ import stringWidth from 'string-width';
 import { expect, it } from 'vitest';
 
 import { usageLines } from '../../src/sessions/usage.js';
-import { aepIn, startCollector } from '../support.js';
+import { aepIn, startMonitor } from '../support.js';
 
 const sums = {
   inputTokens: 5_700_000,
@@ -59,12 +59,12 @@ it.each([
 it('usage marks the cost of a new model as a guess, and names its stand-in', async () => {
   await using home = await tempDir();
   const aep = aepIn(home.path);
-  await using collector = await startCollector(aep, { data: home.file('data') });
-  const env = { AEP_URL: collector.url, AEP_DATA: home.file('data') };
+  await using monitor = await startMonitor(aep, { data: home.file('data') });
+  const env = { AEP_URL: monitor.url, AEP_DATA: home.file('data') };
   const models = [{ model: 'gpt-9-mini', requests: 1, input: 100_000, output: 0 }];
   const time = new Date().toISOString();
   const usage = { type: 'x.codex.run.usage', session: 's1', seq: 0, run: 'r1', time } as const;
-  await fetch(`${collector.url}/events`, {
+  await fetch(`${monitor.url}/events`, {
     method: 'POST',
     headers: { 'content-type': 'application/json', 'aep-version': '0.1' },
     body: buildWire({ ...usage, data: { models }, capture: 'redacted' }).json,
@@ -79,8 +79,8 @@ it('usage marks the cost of a new model as a guess, and names its stand-in', asy
 it('usage prints tokens and cost, and says what is an estimate and what is missing', async () => {
   await using home = await tempDir();
   const aep = aepIn(home.path);
-  const collector = await startCollector(aep, { data: home.file('data') });
-  const env = { AEP_URL: collector.url, AEP_DATA: home.file('data') };
+  const monitor = await startMonitor(aep, { data: home.file('data') });
+  const env = { AEP_URL: monitor.url, AEP_DATA: home.file('data') };
   expect((await aep.run(['usage'], { env })).stdout).toBe('No turns recorded in this period.\n');
   const models = [
     { model: 'gpt-5', requests: 1, input: 100_000, output: 1000 },
@@ -102,7 +102,7 @@ it('usage prints tokens and cost, and says what is an estimate and what is missi
   const headers = { 'content-type': 'application/x-ndjson', 'aep-version': '0.1' };
   expect(
     (
-      await fetch(`${collector.url}/events`, {
+      await fetch(`${monitor.url}/events`, {
         method: 'POST',
         body: `${events.join('\n')}\n`,
         headers,
@@ -156,7 +156,7 @@ it('usage prints tokens and cost, and says what is an estimate and what is missi
         }).json,
     )
     .join('\n');
-  await fetch(`${collector.url}/events`, { method: 'POST', body, headers });
+  await fetch(`${monitor.url}/events`, { method: 'POST', body, headers });
   expect((await aep.run(['usage', '--folder', home.file('shop')], { env })).stdout).toMatch(
     /^Total +202K/m,
   );
@@ -167,5 +167,5 @@ it('usage prints tokens and cost, and says what is an estimate and what is missi
     ),
   );
   expect(shown).toEqual(['$0.14+', '$2.50']);
-  await collector.close();
+  await monitor.close();
 });

@@ -104,7 +104,7 @@ it.each([
 ])('with autostart = %s, the answer %j to aep setup leaves %s', async (before, answer, after) => {
   await using home = await tempDir();
   await writeFiles(home, { [SETTINGS]: `autostart = ${before}\n` });
-  // The input ends at the next question, before setup would start a collector.
+  // The input ends at the next question, before setup would start a monitor.
   await aepIn(home.path).run(['setup'], { input: `\n${answer}\n`, env: { PATH: '' } });
   expect(await read(home, SETTINGS)).toContain(`autostart = ${after}\n`);
 });

@@ -24,7 +24,7 @@ const anonymousApi = createClient({ url: ROOT });
  * browser will have to pair again.
  */
 const keyStore = idb.createStore('aepkit', 'keys');
-/** Includes the base path, since collectors on the same origin share the store. */
+/** Includes the base path, since monitors on the same origin share the store. */
 const KEY_NAME = `key${new URL(ROOT).pathname.slice(0, -1)}`;
 const browserKey = signal<BrowserKey | undefined>(undefined);
 /** The error to show if pairing with the code in the URL failed. */
@@ -95,7 +95,7 @@ async function redeemCode(code: string): Promise<void> {
 
 /**
  * Returns the access token, signing in if necessary, or undefined if this browser isn't paired.
- * Rejects if the collector is unreachable.
+ * Rejects if the monitor is unreachable.
  */
 export async function accessToken(): Promise<string | undefined> {
   if (token !== undefined || browserKey.value === undefined) return token;
@@ -132,7 +132,7 @@ async function signIn({ id, privateKey }: BrowserKey): Promise<string | undefine
     const response = await anonymousApi.call('POST /api/browser-keys/{id}/tokens', { id, body });
     return response.token;
   } catch (error) {
-    // Only delete the browser key if the collector no longer recognizes it.
+    // Only delete the browser key if the monitor no longer recognizes it.
     if (!hasCode(error, 'unknown-key')) throw error;
     await idb.del(KEY_NAME, keyStore);
     browserKey.value = undefined;

@@ -41,7 +41,7 @@ export const agents = signal<ReadonlyMap<string, KnownAgent>>(new Map());
 export const lostCalls = signal<{ count: number; time: number } | undefined>(undefined);
 /** Whether the initial load has finished. */
 export const hasLoaded = signal(false);
-/** The collector's clock, in epoch milliseconds. It stops while the page is offline. */
+/** The monitor's clock, in epoch milliseconds. It stops while the page is offline. */
 export const now = signal(Date.now());
 /**
  * {@link now}, rounded down to the minute. Prefer it wherever seconds aren't shown, so that an idle
@@ -52,12 +52,12 @@ export const minute = computed(() => now.value - (now.value % MINUTE_MS));
 export const deletions = signal(0);
 /** The error response from the last attempt to list sessions, such as during a history upgrade. */
 export const listError = signal<ApiError | undefined>(undefined);
-/** Whether the collector refuses to show anything until this browser is paired. */
+/** Whether the monitor refuses to show anything until this browser is paired. */
 export const needsPairing = computed(() => {
   const status = listError.value?.status;
   return status === 401 || (status === 403 && !isPaired());
 });
-/** Whether the collector now serves a different version of the page. */
+/** Whether the monitor now serves a different version of the page. */
 export const isOutdated = signal(false);
 
 /** Calls the listener whenever a session changes, and at least once a minute. */
@@ -113,7 +113,7 @@ const MAX_PAGES = 25;
 
 /** The revision of the last applied change, which is where the stream resumes. */
 export let appliedRevision = 0;
-/** How far the collector's clock is ahead of the browser's. */
+/** How far the monitor's clock is ahead of the browser's. */
 let clockOffsetMs = 0;
 let loadedAt = 0;
 let polledAt = 0;

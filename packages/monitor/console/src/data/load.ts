@@ -59,7 +59,7 @@ export function useResource<T>(
         if (isActive()) setState({ data, key });
       } catch (error) {
         if (isActive()) setState((previous) => ({ ...previous, error }));
-        // The collector waits 5 seconds before it sends this error, so a retry needs no backoff.
+        // The monitor waits 5 seconds before it sends this error, so a retry needs no backoff.
         if (asErrorResponse(error)?.code === 'catching-up') void run();
       }
       await delay(systemTimers, throttleMs);

@@ -1,4 +1,4 @@
-// Warnings about data that the collector has lost or held back, such as an emptied history.
+// Warnings about data that the monitor has lost or held back, such as an emptied history.
 import type { Output } from '@aepkit/model/api/client';
 import { computed, effect, signal, untracked } from '@preact/signals';
 

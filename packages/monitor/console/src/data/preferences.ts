@@ -1,4 +1,4 @@
-// Per-browser preferences, kept in localStorage. For the collector's settings, see views/settings.
+// Per-browser preferences, kept in localStorage. For the monitor's settings, see views/settings.
 import { ignoreErrors } from '@aepkit/utils';
 import { effect, signal } from '@preact/signals';
 

@@ -1,4 +1,4 @@
-// Lazy-loads the team features. A single-user collector never needs them, since every session and
+// Lazy-loads the team features. A single-user monitor never needs them, since every session and
 // decision is the owner's.
 import { OWNER, UNKNOWN } from '@aepkit/access/internal/principal';
 import { signal } from '@preact/signals';

@@ -1,5 +1,5 @@
 // The seam between the views and their data. Everything that the page reads or sends goes through
-// `api`, so a recording or a test double can stand in for the collector.
+// `api`, so a recording or a test double can stand in for the monitor.
 import type { Routes } from '@aepkit/model/api';
 import { ApiError, type Client } from '@aepkit/model/api/client';
 import { CodedError } from '@aepkit/utils';

@@ -1,4 +1,4 @@
-// Reads the collector's change stream. Browsers only allow six connections per origin, so one
+// Reads the monitor's change stream. Browsers only allow six connections per origin, so one
 // leader tab reads it and broadcasts to the others.
 import type { Changes } from '@aepkit/model/api';
 import { delay, systemTimers } from '@aepkit/utils';
@@ -18,7 +18,7 @@ const MIN_RETRY_MS = 500;
 const MAX_RETRY_MS = 10_000;
 /** A hidden tab disconnects after this long, unless notifications are on. */
 const HIDDEN_TIMEOUT_MS = 60_000;
-/** The stream's idle timeout. The collector sends a heartbeat every 15 seconds. */
+/** The stream's idle timeout. The monitor sends a heartbeat every 15 seconds. */
 const IDLE_TIMEOUT_MS = 40_000;
 
 /** Messages go from the leader to the other tabs, except for `retry`, which goes to the leader. */

@@ -1,4 +1,4 @@
-// Sender names and the person filter, for collectors with more than one sender.
+// Sender names and the person filter, for monitors with more than one sender.
 import {
   ANONYMOUS,
   findDeliverer,
@@ -35,7 +35,7 @@ export async function loadPeople(senderIds: readonly (string | null)[]): Promise
 
 /**
  * Returns the name to show beside a session or decision, or undefined if it would add nothing, as
- * with the owner of a collector that has no tokens.
+ * with the owner of a monitor that has no tokens.
  */
 export function labelSender(sender: string): string | undefined {
   const hasTokens = senders.value.some(

@@ -1,4 +1,4 @@
-// Answers the page's requests without a network. History, search and Insights are the collector's
+// Answers the page's requests without a network. History, search and Insights are the monitor's
 // own code. Only the agents are made up.
 import type { Principal } from '@aepkit/access';
 import { OWNER } from '@aepkit/access/internal/principal';

@@ -34,9 +34,7 @@ export function formatCalls({ calls, failedCalls }: Record<'calls' | 'failedCall
   return formatCount(calls, 'tool call') + (failedCalls ? `, ${failedCalls} failed` : '');
 }
 
-/**
- * Capitalizes one of the collector's lowercase messages, unless it starts with `aep` or `aepkit`.
- */
+/** Capitalizes one of the monitor's lowercase messages, unless it starts with `aep` or `aepkit`. */
 export function sentence(text: string): string {
   return visible(text.replace(/^(?!aep)./, (first) => first.toUpperCase()));
 }

@@ -22,7 +22,7 @@ interface ScriptPolicy {
 
 const WORKER_URL = `${ROOT}service-worker.js`;
 
-/** The collector's public key in base64url, or undefined if Web Push is unavailable. */
+/** The monitor's public key in base64url, or undefined if Web Push is unavailable. */
 export const vapidKey = signal<string>();
 /** The error to show if setting up Web Push failed. */
 export const pushError = signal<string>();

@@ -35,7 +35,7 @@ const MAX_REASON_CHARS = 400;
 const FREE_TEXT = [{ id: 'text', label: 'Your answer', required: true }];
 const IN_TERMINAL = 'so it can’t be allowed from here. Review it in the terminal, or deny it.';
 
-/** Undefined while loading, and null if the collector has no preview. */
+/** Undefined while loading, and null if the monitor has no preview. */
 type MaybePreview = Preview | null | undefined;
 
 export function AgentRequest(props: { stored: SessionRequest; preview: MaybePreview }) {
@@ -129,7 +129,7 @@ function Answers({ request, preview, isBlocked, more }: AnswersProps) {
   if (offeredOptions.length === 0 && request.kind !== 'permission') {
     return <Fields fields={FREE_TEXT} blocks={[]} onSubmit={decide} />;
   }
-  // A rule can only be saved through the collector that holds the preview.
+  // A rule can only be saved through the monitor that holds the preview.
   const rule = isFromHook && preview ? findRule(payload) : undefined;
   return <Options options={offeredOptions} isPlan={isPlan} rule={rule} more={more} />;
 }

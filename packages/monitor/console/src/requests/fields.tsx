@@ -109,7 +109,7 @@ function Inputs({ field, blocks }: { field: Item; blocks: readonly Block[] }) {
       </label>
     );
   }
-  // The collector checks `min` and `max`, and the card shows its error.
+  // The monitor checks `min` and `max`, and the card shows its error.
   if (type === 'number') {
     return <input class="field" name={name} type="number" step="any" aria-label={label} />;
   }

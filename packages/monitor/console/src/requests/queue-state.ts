@@ -40,7 +40,7 @@ interface Entry {
 
 /** The requests that this page has answered, so that it never answers one twice. */
 const answeredIds = new Set<string>();
-/** The collector scopes idempotency keys to a request and decision, so one per page is enough. */
+/** The monitor scopes idempotency keys to a request and decision, so one per page is enough. */
 const IDEMPOTENCY_KEY = randomId();
 
 function getRequestId({ sessionId, event }: SessionRequest): string {
@@ -107,7 +107,7 @@ function updateEntries(
   const newRequests = new Map(open.map((each) => [getRequestId(each), each]));
   const newSentRequests = new Map(unconfirmed.map((each) => [getRequestId(each), each]));
   const previousIds = new Set(previousEntries.map(({ request }) => getRequestId(request)));
-  // When a request times out, the collector replaces it with a copy, which inherits its slot.
+  // When a request times out, the monitor replaces it with a copy, which inherits its slot.
   const findReplacement = ({ sessionId, event }: SessionRequest): SessionRequest | undefined =>
     [...newRequests.values()].find(
       (each) =>

@@ -18,7 +18,7 @@ const CLIENT_LOCATIONS = new Map<string | null, string>([
   ['aepkit-notification', 'from a notification'],
 ]);
 
-/** Returns who decided, such as `by kim`, or undefined on a single-user collector. */
+/** Returns who decided, such as `by kim`, or undefined on a single-user monitor. */
 export function describeApprover({ approver }: Request): string | undefined {
   const name = approver === null ? undefined : team.value?.labelSender(approver);
   return name && `by ${name}`;

@@ -7,7 +7,7 @@ import { useLoad } from '../data/load.js';
 import { api, isPaired } from '../data/source.js';
 import { useAction } from '../ui/action.js';
 
-/** Reloads are throttled, because the collector has to probe terminals and servers each time. */
+/** Reloads are throttled, because the monitor has to probe terminals and servers each time. */
 const ABILITIES_RELOAD_MS = 3000;
 
 export type Steering = ReturnType<typeof useSteering>;

@@ -110,7 +110,7 @@ function highlight(lines: readonly Line[], tokenize: Tokenize): Map<Line, readon
 function LineText({ line, tokens }: { line: Line; tokens: readonly Token[] | undefined }) {
   const { type, text, change, isRedacted } = line;
   const isOnCard = useContext(OnCard);
-  // Trust only the collector's flag, since an agent could write a redaction marker itself.
+  // Trust only the monitor's flag, since an agent could write a redaction marker itself.
   if (isRedacted) return <Redacted text={text} />;
   // Highlighting would distract from a suspicious character.
   const isSuspicious = isOnCard && markText(text).some((segment) => segment.type !== 'text');

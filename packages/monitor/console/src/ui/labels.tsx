@@ -1,4 +1,4 @@
-// Labels for projects and agents, using the names and colors that the collector provides.
+// Labels for projects and agents, using the names and colors that the monitor provides.
 import { agentName } from '../data/live.js';
 import { findProject } from '../data/projects.js';
 import { splitPath, visible } from '../lib/format.js';

@@ -24,14 +24,14 @@ it('the Event that the empty view suggests is accepted, and appears without a re
 });
 
 it('the welcome screen reports the first Event, whose session then shows it', async ({
-  collector,
+  monitor,
   open,
   page,
 }) => {
   needsCurl();
   await open();
   await button(page, 'Skip for now').waitFor();
-  await runInShell(firstEventCommand(`${collector.url}/`));
+  await runInShell(firstEventCommand(`${monitor.url}/`));
   await page.getByText('Event received').waitFor();
 
   // Sending an Event doesn't cost a newcomer the chance to connect their agents.

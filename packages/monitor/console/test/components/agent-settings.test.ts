@@ -10,7 +10,7 @@ import {
   choose,
   click,
   enabledButtons,
-  type FakeCollector,
+  type FakeMonitor,
   it,
   pageText,
   show,
@@ -26,7 +26,7 @@ const previewOf = (input: unknown) => ({
   diff: `@@ -0,0 +1 @@\n+${JSON.stringify(input)}`,
 });
 
-function showAgent(collector: FakeCollector, overrides: Partial<AgentSetup>): Promise<void> {
+function showAgent(monitor: FakeMonitor, overrides: Partial<AgentSetup>): Promise<void> {
   const setup = {
     agent,
     title: 'Claude Code',
@@ -39,7 +39,7 @@ function showAgent(collector: FakeCollector, overrides: Partial<AgentSetup>): Pr
     notes: [],
     ...overrides,
   };
-  collector.respond('GET /api/setup', { agents: [setup] });
+  monitor.respond('GET /api/setup', { agents: [setup] });
   return show(Agents, {});
 }
 
@@ -64,18 +64,18 @@ describe('hooks', () => {
     ['Update…', { outdated: true }, 'Update', 'connect'],
   ] as const)(
     '"%s" shows the change first, and then makes that same change',
-    async ([label, setup, confirmation, change], { collector }) => {
+    async ([label, setup, confirmation, change], { monitor }) => {
       const open = () => (change === 'disconnect' ? choose(label) : click(label));
-      collector.respond(`GET ${AGENT}/${change}`, previewOf);
-      await showAgent(collector, setup);
+      monitor.respond(`GET ${AGENT}/${change}`, previewOf);
+      await showAgent(monitor, setup);
       await open();
       await click('Cancel');
       await open();
       expect(pageText()).toContain(JSON.stringify({ agent }));
-      expect(collector.writes).toEqual([]);
+      expect(monitor.writes).toEqual([]);
 
       await click(confirmation);
-      expect(collector.writes).toEqual([[`POST ${AGENT}/${change}`, { agent }]]);
+      expect(monitor.writes).toEqual([[`POST ${AGENT}/${change}`, { agent }]]);
       expect(screen.queryByRole('dialog')).toBeNull();
     },
   );
@@ -85,13 +85,13 @@ describe('hooks', () => {
     [{ holdS: 30 }, 0],
   ] as const)(
     'given %j, "Approve from here" sets the wait to %i',
-    async ([setup, holdS], { collector }) => {
-      collector.respond('GET /api/agents', {
+    async ([setup, holdS], { monitor }) => {
+      monitor.respond('GET /api/agents', {
         agents: [buildAgent({ heldRequests: { permission: 'prompts' } })],
       });
-      await showAgent(collector, setup);
+      await showAgent(monitor, setup);
       await click(screen.getByRole('switch', { name: 'Approve from here' }));
-      expect(collector.writes).toEqual([[`POST ${AGENT}/connect`, { agent, holdS }]]);
+      expect(monitor.writes).toEqual([[`POST ${AGENT}/connect`, { agent, holdS }]]);
     },
   );
 
@@ -100,48 +100,48 @@ describe('hooks', () => {
     [true, 'DELETE'],
   ] as const)(
     'if its files are hidden: %s, the switch sends %s',
-    async ([isHidden, method], { collector }) => {
-      await showAgent(collector, { isHidden });
+    async ([isHidden, method], { monitor }) => {
+      await showAgent(monitor, { isHidden });
       await click(screen.getByRole('switch', { name: 'Hide aepkit’s files' }));
-      expect(collector.writes).toEqual([[`${method} ${AGENT}/hide`, { agent }]]);
+      expect(monitor.writes).toEqual([[`${method} ${AGENT}/hide`, { agent }]]);
     },
   );
 
   it.for([true, false])(
     'connecting also hides aepkit’s files, if that stays ticked: %s',
-    async (hides, { collector }) => {
-      collector.respond(`GET ${AGENT}/connect`, previewOf);
-      collector.respond(`GET ${AGENT}/hide`, previewOf('the new rules'));
-      await showAgent(collector, { connected: false, isHidden: false });
+    async (hides, { monitor }) => {
+      monitor.respond(`GET ${AGENT}/connect`, previewOf);
+      monitor.respond(`GET ${AGENT}/hide`, previewOf('the new rules'));
+      await showAgent(monitor, { connected: false, isHidden: false });
       await click('Connect Claude Code');
       if (!hides) await click(screen.getByRole('checkbox'));
       expect(pageText().includes('the new rules')).toBe(hides);
       await click('Connect');
-      expect(collector.writes.slice(1)).toEqual(hides ? [[`POST ${AGENT}/hide`, { agent }]] : []);
+      expect(monitor.writes.slice(1)).toEqual(hides ? [[`POST ${AGENT}/hide`, { agent }]] : []);
     },
   );
 
-  it('a change that the collector refuses stays open, and says why', async ({ collector }) => {
-    collector.respond(`GET ${AGENT}/connect`, previewOf);
-    collector.refuse(`POST ${AGENT}/connect`, 'the file is not valid JSON');
-    await showAgent(collector, { connected: false });
+  it('a change that the monitor refuses stays open, and says why', async ({ monitor }) => {
+    monitor.respond(`GET ${AGENT}/connect`, previewOf);
+    monitor.refuse(`POST ${AGENT}/connect`, 'the file is not valid JSON');
+    await showAgent(monitor, { connected: false });
     await click('Connect Claude Code');
     await click('Connect');
     expect(alertText()).toMatch(/^The file is not valid JSON/);
     expect(enabledButtons()).toContain('Connect');
   });
 
-  it('an agent that is not connected is offered nothing else', async ({ collector }) => {
-    collector.respond('GET /api/agents', {
+  it('an agent that is not connected is offered nothing else', async ({ monitor }) => {
+    monitor.respond('GET /api/agents', {
       agents: [buildAgent({ heldRequests: { permission: 'prompts' } })],
     });
-    await showAgent(collector, { connected: false, isHidden: false, ...withStatusLine(false) });
+    await showAgent(monitor, { connected: false, isHidden: false, ...withStatusLine(false) });
     expect(enabledButtons()).toEqual(['Connect']);
     expect(screen.queryByRole('switch')).toBeNull();
   });
 
-  it('an agent is offered only the changes that it needs', async ({ collector }) => {
-    await showAgent(collector, {});
+  it('an agent is offered only the changes that it needs', async ({ monitor }) => {
+    await showAgent(monitor, {});
     expect(enabledButtons()).toEqual(['More actions for Claude Code']);
   });
 });
@@ -149,15 +149,15 @@ describe('hooks', () => {
 describe('add-ons', () => {
   const input = { agent, addOn: 'status-line' };
 
-  it('the switch of an add-on installs it', async ({ collector }) => {
-    await showAgent(collector, withStatusLine(false));
+  it('the switch of an add-on installs it', async ({ monitor }) => {
+    await showAgent(monitor, withStatusLine(false));
     await click(screen.getByRole('switch', { name: 'Track usage limits' }));
-    expect(collector.writes).toEqual([[`PUT ${ADD_ON}`, input]]);
+    expect(monitor.writes).toEqual([[`PUT ${ADD_ON}`, input]]);
   });
 
-  it('an add-on can be removed, even after its agent was disconnected', async ({ collector }) => {
-    await showAgent(collector, { connected: false, ...withStatusLine(true) });
+  it('an add-on can be removed, even after its agent was disconnected', async ({ monitor }) => {
+    await showAgent(monitor, { connected: false, ...withStatusLine(true) });
     await click(screen.getByRole('switch', { name: 'Track usage limits' }));
-    expect(collector.writes).toEqual([[`DELETE ${ADD_ON}`, input]]);
+    expect(monitor.writes).toEqual([[`DELETE ${ADD_ON}`, input]]);
   });
 });

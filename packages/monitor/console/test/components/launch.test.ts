@@ -12,7 +12,7 @@ import { buildAgent, buildSession, NOW } from './support/builders.js';
 import {
   click,
   enabledButtons,
-  type FakeCollector,
+  type FakeMonitor,
   isPaired,
   it,
   pageText,
@@ -28,13 +28,13 @@ afterEach(() => {
   limits.value = undefined;
 });
 
-function prepare(collector: FakeCollector, actions: object = {}): void {
+function prepare(monitor: FakeMonitor, actions: object = {}): void {
   agents.value = new Map(
     Object.entries(TITLES).map(([agent, title]) => [agent, buildAgent({ agent, title })]),
   );
   report({ 'claude-code': 100, codex: 22 });
-  collector.respond('GET /api/sessions/{sessionId}/actions', { ...ACTIONS, ...actions });
-  collector.respond('GET /api/sessions/{sessionId}/handoff', { text: 'Hi', hasConversation: true });
+  monitor.respond('GET /api/sessions/{sessionId}/actions', { ...ACTIONS, ...actions });
+  monitor.respond('GET /api/sessions/{sessionId}/handoff', { text: 'Hi', hasConversation: true });
 }
 
 function report(percents: Readonly<Record<string, number>>): void {
@@ -55,18 +55,18 @@ it.for([
     { ...LIMITED, continuedIn: { sessionId: 9, agent: 'codex' } },
     {},
   ],
-] as const)('the row of %s offers no handoff', async ([, state, actions], { collector }) => {
-  prepare(collector, actions);
+] as const)('the row of %s offers no handoff', async ([, state, actions], { monitor }) => {
+  prepare(monitor, actions);
   await showRow(buildSession(state));
   expect(enabledButtons()).toEqual([]);
 });
 
 it('a view-only browser is offered neither a handoff nor interrupted sessions', async ({
-  collector,
+  monitor,
 }) => {
   isPaired.value = false;
-  prepare(collector);
-  collector.respond('GET /api/interrupted', { sessionIds: [1] });
+  prepare(monitor);
+  monitor.respond('GET /api/interrupted', { sessionIds: [1] });
   await show(
     () => [h(Interrupted, {}), h(RowHandoffButton, { session: buildSession(LIMITED) })],
     {},
@@ -75,9 +75,9 @@ it('a view-only browser is offered neither a handoff nor interrupted sessions', 
 });
 
 it('a row at its limit suggests the agent with the most quota left, if any', async ({
-  collector,
+  monitor,
 }) => {
-  prepare(collector);
+  prepare(monitor);
   report({ codex: 60, opencode: 10 });
   await showRow(buildSession(LIMITED));
   expect(enabledButtons()).toEqual(['Continue in OpenCode']);
@@ -89,22 +89,19 @@ it('a row at its limit suggests the agent with the most quota left, if any', asy
 it.for([
   [true, 'ends this session once'],
   [false, 'Quit Claude Code in its terminal'],
-] as const)(
-  'a handoff is a command to copy (canEnd: %s)',
-  async ([canEnd, note], { collector }) => {
-    prepare(collector, { canEnd });
-    const session = buildSession(LIMITED);
-    await showRow(session);
-    await click('Continue in Codex');
-    expect(pageText()).toContain(`aep resume ${session.sessionId} --in codex`);
-    expect(pageText()).toContain(note);
-    expect(enabledButtons()).toContain('Copy handoff');
-    expect(collector.writes).toEqual([]);
-  },
-);
+] as const)('a handoff is a command to copy (canEnd: %s)', async ([canEnd, note], { monitor }) => {
+  prepare(monitor, { canEnd });
+  const session = buildSession(LIMITED);
+  await showRow(session);
+  await click('Continue in Codex');
+  expect(pageText()).toContain(`aep resume ${session.sessionId} --in codex`);
+  expect(pageText()).toContain(note);
+  expect(enabledButtons()).toContain('Copy handoff');
+  expect(monitor.writes).toEqual([]);
+});
 
-it('the handoff can be copied even if no other agent is connected', async ({ collector }) => {
-  prepare(collector, { folder: null, otherAgents: [] });
+it('the handoff can be copied even if no other agent is connected', async ({ monitor }) => {
+  prepare(monitor, { folder: null, otherAgents: [] });
   function Menu({ session }: { session: Session }) {
     const { handOff, dialog } = useSessionActions(session);
     return [handOff && h('button', { onClick: handOff }, 'Continue'), dialog];
@@ -115,29 +112,27 @@ it('the handoff can be copied even if no other agent is connected', async ({ col
   expect(pageText()).not.toContain('aep resume');
 });
 
-it('a session ends only after a confirmation', async ({ collector }) => {
+it('a session ends only after a confirmation', async ({ monitor }) => {
   const route = 'POST /api/sessions/{sessionId}/end';
-  collector.respond(route, {});
+  monitor.respond(route, {});
   const session = buildSession({ state: 'working' });
   await show(EndDialog, { session, onClose: vi.fn() });
-  expect([pageText(), collector.writes]).toEqual([expect.stringContaining('stops the'), []]);
+  expect([pageText(), monitor.writes]).toEqual([expect.stringContaining('stops the'), []]);
   await click('End session');
-  expect(collector.writes).toEqual([[route, { sessionId: session.sessionId }]]);
+  expect(monitor.writes).toEqual([[route, { sessionId: session.sessionId }]]);
 });
 
-it('interrupted sessions are listed with their commands, until dismissed', async ({
-  collector,
-}) => {
+it('interrupted sessions are listed with their commands, until dismissed', async ({ monitor }) => {
   const sessions = ['shop', 'docs'].map((name) => buildSession({ state: 'ended', name }));
   const sessionIds = sessions.map(({ sessionId }) => sessionId);
-  collector.respond('GET /api/interrupted', { sessionIds });
-  collector.respond('GET /api/sessions', { sessions });
-  collector.respond('DELETE /api/interrupted', {});
+  monitor.respond('GET /api/interrupted', { sessionIds });
+  monitor.respond('GET /api/sessions', { sessions });
+  monitor.respond('DELETE /api/interrupted', {});
   await show(Interrupted, {});
   await settle();
   await click('Show…');
   for (const id of sessionIds) expect(pageText()).toContain(`aep resume ${id}`);
   await click('Close');
   await click('Dismiss');
-  expect([pageText(), collector.writes]).toEqual(['', [['DELETE /api/interrupted', undefined]]]);
+  expect([pageText(), monitor.writes]).toEqual(['', [['DELETE /api/interrupted', undefined]]]);
 });

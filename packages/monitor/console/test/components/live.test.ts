@@ -11,7 +11,7 @@ import {
   tick,
 } from '../../src/data/live.js';
 import { buildRequest, buildSession, NOW } from './support/builders.js';
-import { type FakeCollector, it, settle } from './support/fixtures.js';
+import { type FakeMonitor, it, settle } from './support/fixtures.js';
 
 type Request = Pick<SessionRequest, 'sessionId' | 'event'>;
 
@@ -19,20 +19,20 @@ const changes = (revision: number, more: Partial<Changes> = {}) =>
   ({ revision, now: NOW, sessions: [], deleted: [], ...more }) as Changes;
 const waiting = () => openRequests.value.map(({ event }) => event);
 
-/** Lets the collector list these sessions. Returns its open requests, which a test can change. */
-function serve(collector: FakeCollector, ...listed: Session[]): Request[] {
+/** Lets the monitor list these sessions. Returns its open requests, which a test can change. */
+function serve(monitor: FakeMonitor, ...listed: Session[]): Request[] {
   const open: Request[] = [];
-  collector.respond('GET /api/agents', { agents: [] });
-  collector.respond('GET /api/sessions', changes(1, { sessions: listed }));
-  collector.respond('GET /api/requests', ({ state }: { state?: string }) => ({
+  monitor.respond('GET /api/agents', { agents: [] });
+  monitor.respond('GET /api/sessions', changes(1, { sessions: listed }));
+  monitor.respond('GET /api/requests', ({ state }: { state?: string }) => ({
     requests: state ? [] : [...open],
   }));
   return open;
 }
 
-it('a request that is asked while the sessions load is shown', async ({ collector }) => {
-  const open = serve(collector);
-  collector.respond('GET /api/sessions', async () => {
+it('a request that is asked while the sessions load is shown', async ({ monitor }) => {
+  const open = serve(monitor);
+  monitor.respond('GET /api/sessions', async () => {
     await settle();
     open.push({ sessionId: 1, event: 'asked' });
     return changes(1);
@@ -41,9 +41,9 @@ it('a request that is asked while the sessions load is shown', async ({ collecto
   expect(waiting()).toEqual(['asked']);
 });
 
-it('a request comes and goes with the updates of its session', async ({ collector }) => {
+it('a request comes and goes with the updates of its session', async ({ monitor }) => {
   const session = buildSession();
-  const open = serve(collector, session);
+  const open = serve(monitor, session);
   await loadAll();
   open.push({ sessionId: session.sessionId, event: 'asked' });
   await applyUpdate(changes(2, { sessions: [{ ...session, openRequests: 1 }] }));
@@ -54,9 +54,9 @@ it('a request comes and goes with the updates of its session', async ({ collecto
   expect(waiting()).toEqual([]);
 });
 
-it('the request of a deleted session goes with it', async ({ collector }) => {
+it('the request of a deleted session goes with it', async ({ monitor }) => {
   const session = buildSession({ openRequests: 1 });
-  const open = serve(collector, session);
+  const open = serve(monitor, session);
   open.push({ sessionId: session.sessionId, event: 'asked' });
   await loadAll();
   open.pop();
@@ -64,9 +64,9 @@ it('the request of a deleted session goes with it', async ({ collector }) => {
   expect([waiting(), sessions.value.size]).toEqual([[], 0]);
 });
 
-it('requests are listed oldest first, across pages', async ({ collector }) => {
-  serve(collector);
-  collector.respond('GET /api/requests', ({ before }: { before?: number }) =>
+it('requests are listed oldest first, across pages', async ({ monitor }) => {
+  serve(monitor);
+  monitor.respond('GET /api/requests', ({ before }: { before?: number }) =>
     before === undefined
       ? { requests: [{ event: 'new' }], next: 7 }
       : { requests: [{ event: 'old' }] },
@@ -75,14 +75,12 @@ it('requests are listed oldest first, across pages', async ({ collector }) => {
   expect(waiting()).toEqual(['old', 'new']);
 });
 
-it('a slow response does not bring back a request that was settled since', async ({
-  collector,
-}) => {
+it('a slow response does not bring back a request that was settled since', async ({ monitor }) => {
   const slow = Promise.withResolvers<object>();
-  collector.respond('GET /api/requests', slow.promise);
+  monitor.respond('GET /api/requests', slow.promise);
   const session = buildSession({ openRequests: 1 });
   const first = applyUpdate(changes(2, { sessions: [session] }));
-  serve(collector);
+  serve(monitor);
   await applyUpdate(changes(3, { sessions: [{ ...session, openRequests: 0 }] }));
   slow.resolve({ requests: [{ event: 'asked' }] });
   await first;
@@ -90,31 +88,31 @@ it('a slow response does not bring back a request that was settled since', async
 });
 
 it('an update that arrives during a load is not undone by the older response', async ({
-  collector,
+  monitor,
 }) => {
   const session = buildSession();
-  serve(collector, session);
+  serve(monitor, session);
   const loading = loadAll();
   await applyUpdate(changes(2, { sessions: [{ ...session, state: 'your-turn' }] }));
   await loading;
   expect(sessions.value.get(session.sessionId)?.state).toBe('your-turn');
 });
 
-it('requests that fail to load are fetched again on the next tick', async ({ collector }) => {
-  serve(collector);
+it('requests that fail to load are fetched again on the next tick', async ({ monitor }) => {
+  serve(monitor);
   await loadAll();
-  collector.refuse('GET /api/requests', 'the history is busy');
+  monitor.refuse('GET /api/requests', 'the history is busy');
   await applyUpdate(changes(2, { sessions: [buildSession({ openRequests: 1 })] }));
-  serve(collector).push({ sessionId: 1, event: 'asked' });
+  serve(monitor).push({ sessionId: 1, event: 'asked' });
   tick();
   await settle();
   expect(waiting()).toEqual(['asked']);
 });
 
 it("the page notices without an update that a request's agent has left or returned", async ({
-  collector,
+  monitor,
 }) => {
-  const open = serve(collector);
+  const open = serve(monitor);
   open.push(buildRequest());
   await loadAll();
   for (const disabledReason of ['The agent is gone.', undefined]) {

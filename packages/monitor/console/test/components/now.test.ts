@@ -41,10 +41,10 @@ it.for([
   ['done', false],
 ] as const)(
   "while an import is %s, today's cost has a note: %s",
-  async ([state, hasNote], { collector }) => {
+  async ([state, hasNote], { monitor }) => {
     hasLoaded.value = true;
-    collector.respond('GET /api/usage', { total: { cost: { usd: 1.2 } } });
-    collector.respond('GET /api/import', { import: { state } });
+    monitor.respond('GET /api/usage', { total: { cost: { usd: 1.2 } } });
+    monitor.respond('GET /api/import', { import: { state } });
     await show(Now, {});
     expect(pageText()).toContain('$1.20 today');
     expect(pageText().includes('still importing')).toBe(hasNote);
@@ -96,10 +96,10 @@ it('a row with changes but no test result says nothing about tests', async () =>
 });
 
 it('an empty Now points to agents and Events, and is only all clear while online', async ({
-  collector,
+  monitor,
 }) => {
   hasLoaded.value = true;
-  collector.respond('GET /api/sessions', { sessions: [buildSession()] });
+  monitor.respond('GET /api/sessions', { sessions: [buildSession()] });
   await show(Now, {});
   expect(pageText()).toMatch(/All clear.*Connected agents.*Events/);
   await disconnect();

@@ -12,7 +12,7 @@ import {
   click,
   disconnect,
   enabledButtons,
-  type FakeCollector,
+  type FakeMonitor,
   isPaired,
   it,
   pageText,
@@ -51,33 +51,33 @@ function blockedBy(code: ReplyObstacle['code']): ReplyState {
 }
 
 /** Returns the bodies of the replies that the page has sent. */
-function sentReplies({ writes }: FakeCollector) {
+function sentReplies({ writes }: FakeMonitor) {
   return writes.flatMap(([route, input]) =>
     route === SEND ? [(input as { body: { id: string; text: string } }).body] : [],
   );
 }
 
-/** Changes what the collector reports, and lets the box poll for it. */
+/** Changes what the monitor reports, and lets the box poll for it. */
 async function report(
-  collector: FakeCollector,
+  monitor: FakeMonitor,
   state: Partial<ReplyState>,
   afterMs = 5000,
 ): Promise<void> {
-  collector.respond(READ, { ...READY, ...state });
+  monitor.respond(READ, { ...READY, ...state });
   now.value += afterMs;
   await settle();
 }
 
 /** Sends "Ship it", and returns a function that reports a new state for that reply. */
-async function sendReply(collector: FakeCollector) {
+async function sendReply(monitor: FakeMonitor) {
   await type(LABEL, 'Ship it');
   await click('Send');
-  const id = sentReplies(collector).at(-1)?.id ?? '';
+  const id = sentReplies(monitor).at(-1)?.id ?? '';
   return (state: Reply['state'], afterMs?: number) =>
-    report(collector, { latest: buildReply(state, { id }) }, afterMs);
+    report(monitor, { latest: buildReply(state, { id }) }, afterMs);
 }
 
-it.beforeEach(({ collector }) => collector.respond(READ, READY));
+it.beforeEach(({ monitor }) => monitor.respond(READ, READY));
 
 describe('sending', () => {
   it.for([
@@ -85,8 +85,8 @@ describe('sending', () => {
     ['Queue', 'after-turn', 'Sent when this turn ends'],
   ] as const)(
     '%s sends the text with the turn and latest reply that the box showed',
-    async ([label, when, promise], { collector }) => {
-      collector.respond(READ, {
+    async ([label, when, promise], { monitor }) => {
+      monitor.respond(READ, {
         ...READY,
         turn: 7,
         channel: { when },
@@ -103,7 +103,7 @@ describe('sending', () => {
         turn: 7,
         after: 'from-elsewhere',
       };
-      expect([collector.writes, draft()]).toEqual([
+      expect([monitor.writes, draft()]).toEqual([
         [[SEND, { sessionId: session.sessionId, body }]],
         '',
       ]);
@@ -119,41 +119,41 @@ describe('sending', () => {
     [{ key: 'Enter', isComposing: true }, 0],
     [{ key: 'c', ctrlKey: true }, 0],
     [{ key: 'Escape' }, 0],
-  ] as const)('the key %j sends %i replies', async ([key, count], { collector }) => {
+  ] as const)('the key %j sends %i replies', async ([key, count], { monitor }) => {
     await show(ReplyBox, { session: idleSession() });
     await type(LABEL, 'Ship it');
     fireEvent.keyDown(screen.getByRole('textbox'), key);
-    expect(collector.writes).toHaveLength(count);
+    expect(monitor.writes).toHaveLength(count);
   });
 
-  it('a blank reply is not sent', async ({ collector }) => {
+  it('a blank reply is not sent', async ({ monitor }) => {
     await show(ReplyBox, { session: idleSession() });
     await type(LABEL, ' \n');
     await click('Send');
-    expect(collector.writes).toEqual([]);
+    expect(monitor.writes).toEqual([]);
   });
 
   it('a refused reply stays in the box, and keeps its idempotency key until it is edited', async ({
-    collector,
+    monitor,
   }) => {
-    collector.refuse(SEND, 'the session has changed');
+    monitor.refuse(SEND, 'the session has changed');
     await show(ReplyBox, { session: idleSession() });
-    await sendReply(collector);
+    await sendReply(monitor);
     expect(alertText()).toMatch(/^The session has changed/);
     expect(draft()).toBe('Ship it');
 
     await click('Send');
     await type(LABEL, 'Ship it now');
     await click('Send');
-    const [first, retry, edited] = sentReplies(collector).map(({ id }) => id);
+    const [first, retry, edited] = sentReplies(monitor).map(({ id }) => id);
     expect([retry === first, edited === first]).toEqual([true, false]);
   });
 
-  it('after a refusal, the box shows how a reply would arrive now', async ({ collector }) => {
-    collector.refuse(SEND, 'the session has changed');
+  it('after a refusal, the box shows how a reply would arrive now', async ({ monitor }) => {
+    monitor.refuse(SEND, 'the session has changed');
     await show(ReplyBox, { session: idleSession() });
-    collector.respond(READ, { ...READY, channel: { when: 'after-turn' } });
-    await sendReply(collector);
+    monitor.respond(READ, { ...READY, channel: { when: 'after-turn' } });
+    await sendReply(monitor);
     expect(enabledButtons()).toEqual(['Queue']);
   });
 
@@ -162,11 +162,11 @@ describe('sending', () => {
     ['Wait, not yet', 'Wait, not yet'],
   ] as const)(
     'typing "%s" while "Ship it" is in flight leaves "%s"',
-    async ([typed, left], { collector }) => {
+    async ([typed, left], { monitor }) => {
       const response = Promise.withResolvers<object>();
-      collector.respond(SEND, response.promise);
+      monitor.respond(SEND, response.promise);
       await show(ReplyBox, { session: idleSession() });
-      await sendReply(collector);
+      await sendReply(monitor);
       await type(LABEL, typed);
       response.resolve({});
       await settle();
@@ -189,20 +189,14 @@ describe('sending', () => {
 describe('when a reply is not possible', () => {
   it.for([
     ['the page is disconnected', disconnect],
-    [
-      'the terminal has a draft',
-      (collector: FakeCollector) => report(collector, blockedBy('draft')),
-    ],
-    [
-      'replies are turned off',
-      (collector: FakeCollector) => report(collector, blockedBy('replies-off')),
-    ],
-  ] as const)('the text stays and cannot be sent once %s', async ([, change], { collector }) => {
+    ['the terminal has a draft', (monitor: FakeMonitor) => report(monitor, blockedBy('draft'))],
+    ['replies are turned off', (monitor: FakeMonitor) => report(monitor, blockedBy('replies-off'))],
+  ] as const)('the text stays and cannot be sent once %s', async ([, change], { monitor }) => {
     await show(ReplyBox, { session: idleSession() });
     await type(LABEL, 'Ship it');
-    await change(collector);
+    await change(monitor);
     fireEvent.keyDown(screen.getByRole('textbox'), { key: 'Enter', ctrlKey: true });
-    expect([enabledButtons(), collector.writes, draft()]).toEqual([[], [], 'Ship it']);
+    expect([enabledButtons(), monitor.writes, draft()]).toEqual([[], [], 'Ship it']);
   });
 
   it.for([
@@ -213,8 +207,8 @@ describe('when a reply is not possible', () => {
     ['draft', true],
   ] as const)(
     'the obstacle %s is explained, with a field to write in: %s',
-    async ([code, hasField], { collector }) => {
-      collector.respond(READ, blockedBy(code));
+    async ([code, hasField], { monitor }) => {
+      monitor.respond(READ, blockedBy(code));
       await show(ReplyBox, { session: idleSession() });
       expect(pageText()).toContain(`Blocked: ${code}`);
       expect(screen.queryByRole('textbox') !== null).toBe(hasField);
@@ -227,9 +221,9 @@ describe('when a reply is not possible', () => {
     expect(pageText()).toContain('Reconnect to reply. Your draft is kept.');
   });
 
-  it('an ended session offers its resume command', async ({ collector }) => {
-    collector.respond(READ, blockedBy('ended'));
-    collector.respond('GET /api/sessions/{sessionId}/terminal', { resumeCommand: 'claude -r abc' });
+  it('an ended session offers its resume command', async ({ monitor }) => {
+    monitor.respond(READ, blockedBy('ended'));
+    monitor.respond('GET /api/sessions/{sessionId}/terminal', { resumeCommand: 'claude -r abc' });
     await show(ReplyBox, { session: buildSession({ state: 'ended' }) });
     expect(enabledButtons()).toEqual(['Copy resume command']);
   });
@@ -242,10 +236,10 @@ describe('when a reply is not possible', () => {
 });
 
 describe('after sending', () => {
-  it('a reply counts as arrived only once the collector says so', async ({ collector }) => {
+  it('a reply counts as arrived only once the monitor says so', async ({ monitor }) => {
     const onArrival = vi.fn();
     await show(ReplyBox, { session: idleSession(), onArrival });
-    const becomes = await sendReply(collector);
+    const becomes = await sendReply(monitor);
     await becomes('sending');
     await becomes('unconfirmed');
     expect(pageText()).toMatch(/Not confirmed.*may still arrive/);
@@ -258,12 +252,12 @@ describe('after sending', () => {
   });
 
   it('a reply that was not sent returns to the box once, ahead of newer text', async ({
-    collector,
+    monitor,
   }) => {
     const onArrival = vi.fn();
-    collector.respond(WITHDRAW, { text: 'Ship it' });
+    monitor.respond(WITHDRAW, { text: 'Ship it' });
     await show(ReplyBox, { session: idleSession(), onArrival });
-    const becomes = await sendReply(collector);
+    const becomes = await sendReply(monitor);
     await becomes('queued');
     await type(LABEL, 'Then rest');
     await becomes('not-sent', 1000);
@@ -275,54 +269,54 @@ describe('after sending', () => {
     expect(onArrival).not.toHaveBeenCalled();
   });
 
-  it('a reply from another browser neither closes this box nor fills it', async ({ collector }) => {
+  it('a reply from another browser neither closes this box nor fills it', async ({ monitor }) => {
     const onArrival = vi.fn();
     await show(ReplyBox, { session: idleSession(), onArrival });
-    await report(collector, { latest: buildReply('arrived') });
-    await report(collector, { latest: buildReply('not-sent') });
+    await report(monitor, { latest: buildReply('arrived') });
+    await report(monitor, { latest: buildReply('not-sent') });
     expect([onArrival.mock.calls, draft()]).toEqual([[], '']);
 
-    collector.respond(WITHDRAW, { text: 'Ship it' });
+    monitor.respond(WITHDRAW, { text: 'Ship it' });
     await click('Dismiss');
     expect(draft()).toBe('Ship it');
   });
 
-  it('editing a queued reply puts its text in the box', async ({ collector }) => {
+  it('editing a queued reply puts its text in the box', async ({ monitor }) => {
     const session = idleSession();
     await show(ReplyBox, { session });
-    const becomes = await sendReply(collector);
+    const becomes = await sendReply(monitor);
     await becomes('queued');
-    collector.respond(WITHDRAW, { text: 'Ship it' });
-    collector.respond(READ, READY);
+    monitor.respond(WITHDRAW, { text: 'Ship it' });
+    monitor.respond(READ, READY);
     await click('Edit');
-    const id = sentReplies(collector)[0]?.id;
-    expect(collector.writes.at(-1)).toEqual([WITHDRAW, { sessionId: session.sessionId, id }]);
+    const id = sentReplies(monitor)[0]?.id;
+    expect(monitor.writes.at(-1)).toEqual([WITHDRAW, { sessionId: session.sessionId, id }]);
     expect([draft(), enabledButtons()]).toEqual(['Ship it', ['Send']]);
   });
 
-  it('removing a queued reply leaves the box empty', async ({ collector }) => {
-    collector.respond(READ, { ...READY, latest: buildReply('queued') });
-    collector.respond(WITHDRAW, { text: 'Ship it' });
+  it('removing a queued reply leaves the box empty', async ({ monitor }) => {
+    monitor.respond(READ, { ...READY, latest: buildReply('queued') });
+    monitor.respond(WITHDRAW, { text: 'Ship it' });
     await show(ReplyBox, { session: idleSession() });
     await click('Remove from queue');
-    expect([collector.writes.length, draft()]).toEqual([1, '']);
+    expect([monitor.writes.length, draft()]).toEqual([1, '']);
   });
 
-  it('an edit that comes too late says so, and restores nothing', async ({ collector }) => {
-    collector.respond(READ, { ...READY, latest: buildReply('queued') });
+  it('an edit that comes too late says so, and restores nothing', async ({ monitor }) => {
+    monitor.respond(READ, { ...READY, latest: buildReply('queued') });
     await show(ReplyBox, { session: idleSession() });
-    collector.refuse(WITHDRAW, 'it is on its way');
-    collector.respond(READ, { ...READY, latest: buildReply('sending') });
+    monitor.refuse(WITHDRAW, 'it is on its way');
+    monitor.respond(READ, { ...READY, latest: buildReply('sending') });
     await click('Edit');
     expect(alertText()).toMatch(/^It is on its way/);
     expect([draft(), enabledButtons()]).toEqual(['', []]);
   });
 
-  it('the dialog of a row closes when its reply arrives', async ({ collector }) => {
+  it('the dialog of a row closes when its reply arrives', async ({ monitor }) => {
     await show(RowActions, { session: idleSession() });
     await click('Reply: shop');
     await settle(500);
-    const becomes = await sendReply(collector);
+    const becomes = await sendReply(monitor);
     expect(draft()).toBe('');
     await becomes('arrived');
     expect(screen.queryByRole('textbox')).toBeNull();
@@ -335,8 +329,8 @@ it.for([
   ['draft', true],
 ] as const)(
   'with the obstacle %s, a row offers Reply: %s',
-  async ([code, isOffered], { collector }) => {
-    collector.respond(READ, blockedBy(code));
+  async ([code, isOffered], { monitor }) => {
+    monitor.respond(READ, blockedBy(code));
     await show(RowActions, { session: idleSession() });
     expect(pageText().includes('Reply')).toBe(isOffered);
   },
@@ -353,9 +347,9 @@ describe('polling', () => {
     ['an ended session', 0, 'ended', blockedBy('ended')],
   ] as const)(
     '%s is polled %i times in five seconds',
-    async ([, count, state, response], { collector }) => {
+    async ([, count, state, response], { monitor }) => {
       const read = vi.fn(() => response);
-      collector.respond(READ, read);
+      monitor.respond(READ, read);
       const session = buildSession();
       await show(ReplyBox, { session });
       await show(ReplyBox, { session: { ...session, state } });

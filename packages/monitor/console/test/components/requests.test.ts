@@ -39,7 +39,7 @@ import {
   click,
   disconnect,
   enabledButtons,
-  type FakeCollector,
+  type FakeMonitor,
   isPaired,
   it,
   pageText,
@@ -90,7 +90,7 @@ async function step(label: string | RegExp): Promise<void> {
   await settle(GUARD_MS);
 }
 
-function decisions({ writes }: FakeCollector): unknown[] {
+function decisions({ writes }: FakeMonitor): unknown[] {
   return writes.map(([, input]) => (input as { body: { decision: unknown } }).body.decision);
 }
 
@@ -98,13 +98,13 @@ describe('a permission request', () => {
   it.for([
     ['Allow', 'allow'],
     ['Deny', 'deny'],
-  ] as const)('%s decides the request of its own card', async ([label, option], { collector }) => {
+  ] as const)('%s decides the request of its own card', async ([label, option], { monitor }) => {
     await ask({ event: 'one' }, { event: 'two' });
     expect(enabledButtons()).toEqual(['Allow', ...DENY_ONLY, 'Answer']);
     await click('Answer');
     await settle(GUARD_MS);
     await click(screen.getAllByRole('button', { name: label })[1]!);
-    expect(collector.writes).toEqual([
+    expect(monitor.writes).toEqual([
       [DECIDE, { sessionId: asker, event: 'two', body: { decision: { option } } }],
     ]);
   });
@@ -112,32 +112,29 @@ describe('a permission request', () => {
   it.for([
     ['Not today', { option: 'deny', text: 'Not today' }],
     ['', { option: 'deny' }],
-  ] as const)(
-    'a denial with the reason "%s" sends %j',
-    async ([reason, decision], { collector }) => {
-      await ask({});
-      for (const label of ['Deny with a note', 'Back', 'Deny with a note']) await step(label);
-      await type('Note for the agent', reason);
-      await click('Deny');
-      expect(decisions(collector)).toEqual([decision]);
-    },
-  );
+  ] as const)('a denial with the reason "%s" sends %j', async ([reason, decision], { monitor }) => {
+    await ask({});
+    for (const label of ['Deny with a note', 'Back', 'Deny with a note']) await step(label);
+    await type('Note for the agent', reason);
+    await click('Deny');
+    expect(decisions(monitor)).toEqual([decision]);
+  });
 
-  it('a second click before the request is settled sends nothing', async ({ collector }) => {
+  it('a second click before the request is settled sends nothing', async ({ monitor }) => {
     await ask({});
     const allow = screen.getByRole('button', { name: 'Allow' });
     await click('Deny');
     await click(allow);
-    expect([decisions(collector), enabledButtons()]).toEqual([[{ option: 'deny' }], []]);
+    expect([decisions(monitor), enabledButtons()]).toEqual([[{ option: 'deny' }], []]);
   });
 
-  it('a request that is shown twice is only answered once', async ({ collector }) => {
+  it('a request that is shown twice is only answered once', async ({ monitor }) => {
     openRequests.value = [buildRequest()];
     const queue = () => h(Requests, { sessionId: asker });
     await show(() => [queue(), queue()], {});
     await settle(GUARD_MS);
     for (const allow of screen.getAllByRole('button', { name: 'Allow' })) await click(allow);
-    expect(decisions(collector)).toEqual([{ option: 'allow' }]);
+    expect(decisions(monitor)).toEqual([{ option: 'allow' }]);
   });
 
   it.for([
@@ -146,30 +143,30 @@ describe('a permission request', () => {
     ['argument', 'query', '', 'dd', '""'],
   ] as const)(
     'a block of type %s named "%s" with the text "%s" is shown in %s',
-    async ([type, name, text, selector, shown], { collector }) => {
-      collector.respond(PREVIEW, buildPreview('', { blocks: [{ type, name, text }] }));
+    async ([type, name, text, selector, shown], { monitor }) => {
+      monitor.respond(PREVIEW, buildPreview('', { blocks: [{ type, name, text }] }));
       await ask({});
       expect(document.querySelector(selector)?.textContent).toBe(shown);
     },
   );
 
-  it('a refused decision says why, and another can be sent', async ({ collector }) => {
-    collector.refuse(DECIDE, 'the agent is gone');
+  it('a refused decision says why, and another can be sent', async ({ monitor }) => {
+    monitor.refuse(DECIDE, 'the agent is gone');
     await ask({});
     await click('Allow');
     expect(alertText()).toMatch(/^The agent is gone/);
     await click('Deny');
-    expect(decisions(collector)).toEqual([{ option: 'allow' }, { option: 'deny' }]);
+    expect(decisions(monitor)).toEqual([{ option: 'allow' }, { option: 'deny' }]);
   });
 
-  it('a click is ignored for a moment after a card has appeared', async ({ collector }) => {
+  it('a click is ignored for a moment after a card has appeared', async ({ monitor }) => {
     openRequests.value = [buildRequest()];
     await show(Requests, {});
     await click('Allow');
-    expect(collector.writes).toEqual([]);
+    expect(monitor.writes).toEqual([]);
     await settle(GUARD_MS);
     await click('Allow');
-    expect(collector.writes).toHaveLength(1);
+    expect(monitor.writes).toHaveLength(1);
   });
 
   it('the view of a session shows only its own requests', async () => {
@@ -207,22 +204,22 @@ describe('a permission request', () => {
   it.for([
     [ACCEPT_EDITS, ['Approve', 'Approve and accept edits', 'Request changes']],
     [RULE, ['Approve', 'Request changes', 'Always allow…']],
-  ] as const)('a plan with the rule %j offers %j', async ([rule, buttons], { collector }) => {
-    collector.respond(
+  ] as const)('a plan with the rule %j offers %j', async ([rule, buttons], { monitor }) => {
+    monitor.respond(
       PREVIEW,
       buildPreview('', { blocks: [{ type: 'plan', name: '', text: 'Rest' }] }),
     );
     await ask(offeringRule('preview', rule));
     expect(enabledButtons()).toEqual(buttons);
     await click(buttons[1]);
-    expect(decisions(collector)).toEqual(rule === RULE ? [] : [{ option: ALWAYS_ALLOW }]);
+    expect(decisions(monitor)).toEqual(rule === RULE ? [] : [{ option: ALWAYS_ALLOW }]);
   });
 
   it.for(['create', 'replace', 'delete'] as const)(
     'the row of an open card says that it would %s its file',
-    async (verb, { collector }) => {
+    async (verb, { monitor }) => {
       const blocks = [{ type: verb, name: 'a.ts', text: '' }];
-      collector.respond(PREVIEW, buildPreview('', { blocks }));
+      monitor.respond(PREVIEW, buildPreview('', { blocks }));
       await ask({ tool: 'Write', command: 'a.ts' });
       expect(pageText()).toContain(`Wants to ${verb} a.ts`);
     },
@@ -235,22 +232,22 @@ describe('a permission request', () => {
     [{ type: 'write' }, false],
     [{ type: 'edit', before: 'old', excerpts: [{ line: 1, before: 'old', after: 'new' }] }, true],
     [{ type: 'edit', before: 'old' }, false],
-  ] as const)('the card of %j counts its lines: %s', async ([block, isCounted], { collector }) => {
+  ] as const)('the card of %j counts its lines: %s', async ([block, isCounted], { monitor }) => {
     const blocks = [{ name: 'a.ts', text: 'new', ...block }];
-    collector.respond(PREVIEW, buildPreview('', { blocks }));
+    monitor.respond(PREVIEW, buildPreview('', { blocks }));
     await ask({ tool: 'Write', command: 'a.ts' });
     expect(document.querySelector('.file header .added') !== null).toBe(isCounted);
   });
 
-  it('a plan can be approved, or sent back with a comment', async ({ collector }) => {
-    collector.respond(
+  it('a plan can be approved, or sent back with a comment', async ({ monitor }) => {
+    monitor.respond(
       PREVIEW,
       buildPreview('', { blocks: [{ type: 'plan', name: '', text: 'Rest' }] }),
     );
     await ask({});
     expect(enabledButtons()).toEqual(['Approve', 'Request changes']);
     await click('Approve');
-    expect(decisions(collector)).toEqual([{ option: 'allow' }]);
+    expect(decisions(monitor)).toEqual([{ option: 'allow' }]);
   });
 
   it('a card warns about a call that leaves the sandbox, and about a sender without a key', async () => {
@@ -281,10 +278,10 @@ describe('the hint below the buttons', () => {
     [{ resumeCommand: 'claude --resume 1f' }, /waiting in the window where it was started\./],
   ] as const)(
     'with %j, a card says how to get to the terminal',
-    async ([found, text], { collector }) => {
-      collector.respond('GET /api/sessions/{sessionId}/terminal', found);
+    async ([found, text], { monitor }) => {
+      monitor.respond('GET /api/sessions/{sessionId}/terminal', found);
       for (const request of [TERMINAL_ONLY, { expiresAt: NOW - 1 }, offeringRule('terminal')]) {
-        collector.respond(PREVIEW, { preview: null });
+        monitor.respond(PREVIEW, { preview: null });
         await ask(request);
         expect(pageText()).toMatch(text);
       }
@@ -316,18 +313,18 @@ describe('the hint below the buttons', () => {
 });
 
 describe('nobody allows what they cannot see', () => {
-  it("a card shows the real text of a program's redacted request", async ({ collector }) => {
+  it("a card shows the real text of a program's redacted request", async ({ monitor }) => {
     const request = { prompt: 'Refund kim@example.com?' };
-    collector.respond(PREVIEW, buildPreview('', { blocks: [], request }));
+    monitor.respond(PREVIEW, buildPreview('', { blocks: [], request }));
     await ask({ ...offeringRule(), command: 'Refund [REDACTED:email]?' });
     expect(pageText()).toContain(request.prompt);
     expect(pageText()).not.toContain('REDACTED');
     expect(enabledButtons()).toContain('Allow');
   });
 
-  it('a browser that cannot decide does not ask for the preview', async ({ collector }) => {
+  it('a browser that cannot decide does not ask for the preview', async ({ monitor }) => {
     const respond = vi.fn(() => buildPreview());
-    collector.respond(PREVIEW, respond);
+    monitor.respond(PREVIEW, respond);
     await ask({ respondVia: 'terminal' });
     expect(respond).not.toHaveBeenCalled();
   });
@@ -341,10 +338,10 @@ describe('nobody allows what they cannot see', () => {
     ],
     ['a part is hidden', offeringRule('terminal'), buildPreview()],
     ['the preview has not loaded yet', offeringRule(), new Promise(() => undefined)],
-    ['the collector has no preview', offeringRule(), { preview: null }],
+    ['the monitor has no preview', offeringRule(), { preview: null }],
     ['the call is too large', offeringRule(), buildPreview('make', { obstacle: 'too-large' })],
-  ] as const)('a request can only be denied if %s', async ([, request, preview], { collector }) => {
-    collector.respond(PREVIEW, preview);
+  ] as const)('a request can only be denied if %s', async ([, request, preview], { monitor }) => {
+    monitor.respond(PREVIEW, preview);
     await ask(request);
     expect(enabledButtons()).toEqual(DENY_ONLY);
   });
@@ -354,8 +351,8 @@ describe('nobody allows what they cannot see', () => {
     ['601 characters', `${'x'.repeat(599)}rm`],
   ] as const)(
     'a command of %s can be allowed only after its end was shown',
-    async ([, command], { collector }) => {
-      collector.respond(PREVIEW, buildPreview(command));
+    async ([, command], { monitor }) => {
+      monitor.respond(PREVIEW, buildPreview(command));
       await ask(offeringRule());
       expect(enabledButtons()).toEqual([
         expect.stringMatching(/^Show \d more character/),
@@ -365,28 +362,28 @@ describe('nobody allows what they cannot see', () => {
       await click('Allow', 2);
       expect(pageText()).toContain('rm');
       expect(enabledButtons()).toEqual(['Allow', ...DENY_ONLY, 'Always allow…']);
-      expect(collector.writes).toEqual([]);
+      expect(monitor.writes).toEqual([]);
     },
   );
 
-  it('a deleted file beyond the visible part counts as hidden', async ({ collector }) => {
+  it('a deleted file beyond the visible part counts as hidden', async ({ monitor }) => {
     const blocks = Array.from({ length: 13 }, (_, index) => ({
       type: 'delete' as const,
       name: `${index}.txt`,
       text: '',
     }));
-    collector.respond(PREVIEW, buildPreview('', { blocks }));
+    monitor.respond(PREVIEW, buildPreview('', { blocks }));
     await ask(offeringRule());
     expect(enabledButtons()).toEqual(['Show 1 more line', ...DENY_ONLY]);
   });
 
   it('a card asks again for a missing preview, and keeps the first one that it gets', async ({
-    collector,
+    monitor,
   }) => {
-    collector.respond(PREVIEW, { preview: null });
+    monitor.respond(PREVIEW, { preview: null });
     await ask(offeringRule());
     for (const command of ['make first', 'make second']) {
-      collector.respond(PREVIEW, buildPreview(command));
+      monitor.respond(PREVIEW, buildPreview(command));
       now.value += 3000;
       await settle();
     }
@@ -397,23 +394,23 @@ describe('nobody allows what they cannot see', () => {
 
 describe('Always allow', () => {
   it('Always allow shows the whole rule and its scope, and sends its own option', async ({
-    collector,
+    monitor,
   }) => {
-    collector.respond(PREVIEW, buildPreview());
+    monitor.respond(PREVIEW, buildPreview());
     await ask(offeringRule());
     await click('Always allow…');
     expect(pageText()).toMatch(
       /Bash\(make \*\).*It applies in this project\. A \* matches any text/,
     );
     await click('Save rule and allow', 2);
-    expect(collector.writes).toEqual([]);
+    expect(monitor.writes).toEqual([]);
     await settle(GUARD_MS);
     await click('Save rule and allow');
-    expect(decisions(collector)).toEqual([{ option: ALWAYS_ALLOW }]);
+    expect(decisions(monitor)).toEqual([{ option: ALWAYS_ALLOW }]);
   });
 
-  it('Always allow is not offered by a collector that lacks the preview', async ({ collector }) => {
-    collector.respond(PREVIEW, { preview: null });
+  it('Always allow is not offered by a monitor that lacks the preview', async ({ monitor }) => {
+    monitor.respond(PREVIEW, { preview: null });
     await ask(offeringRule('prompt'));
     expect(enabledButtons()).toEqual(['Allow', ...DENY_ONLY]);
   });
@@ -431,14 +428,14 @@ describe('a form', () => {
     expect(pageText().includes(prompt.replace('claude-code ', ''))).toBe(isShown);
   });
 
-  it('a form without fields is answered without values', async ({ collector }) => {
+  it('a form without fields is answered without values', async ({ monitor }) => {
     await ask(withFields());
     await click('Answer');
-    expect(decisions(collector)).toEqual([{ values: {} }]);
+    expect(decisions(monitor)).toEqual([{ values: {} }]);
   });
 
   it('a form asks one question at a time, sends checkboxes as booleans and lists, and leaves out empty fields', async ({
-    collector,
+    monitor,
   }) => {
     await ask(
       withFields(
@@ -453,34 +450,34 @@ describe('a form', () => {
       await step('Next');
     }
     await click('Answer');
-    expect(decisions(collector)).toEqual([{ values: { yes: true, no: false, some: ['a', 'c'] } }]);
+    expect(decisions(monitor)).toEqual([{ values: { yes: true, no: false, some: ['a', 'c'] } }]);
   });
 
   it.for([{ type: 'number' }, { multi: true, choices }])(
     'a required field with %j cannot be left empty',
-    async (field, { collector }) => {
+    async (field, { monitor }) => {
       await ask(withFields({ id: 'pick', required: true, ...field }));
       await click('Answer');
-      expect([alertText(), decisions(collector)]).toEqual(['This question needs an answer.', []]);
+      expect([alertText(), decisions(monitor)]).toEqual(['This question needs an answer.', []]);
     },
   );
 
-  it('free text replaces a choice', async ({ collector }) => {
+  it('free text replaces a choice', async ({ monitor }) => {
     await ask(withFields({ id: 'pick', other: true, choices }));
     await click(screen.getByRole('radio', { name: 'a' }));
     await click(screen.getByRole('radio', { name: /^Something else/ }));
     await type('Your answer', 'neither');
     await click('Answer');
-    expect(decisions(collector)).toEqual([{ values: { pick: 'neither' } }]);
+    expect(decisions(monitor)).toEqual([{ values: { pick: 'neither' } }]);
   });
 });
 
 it('a card that fails to render says so, offers no Allow, and leaves its row', async ({
-  collector,
+  monitor,
 }) => {
   const reportError = vi.fn();
   vi.stubGlobal('reportError', reportError);
-  collector.respond(PREVIEW, buildPreview('', { blocks: [null as never] }));
+  monitor.respond(PREVIEW, buildPreview('', { blocks: [null as never] }));
   await ask(offeringRule());
   expect(alertText()).toContain('Couldn’t load this request');
   expect(alertText()).toContain('Something went wrong while displaying it');
@@ -499,11 +496,11 @@ describe('a pause by aepkit', () => {
   it.for([
     ['Continue, up to $10', 'go-on'],
     ['Stop', 'stop'],
-  ] as const)('"%s" sends %s', async ([label, option], { collector }) => {
+  ] as const)('"%s" sends %s', async ([label, option], { monitor }) => {
     await ask(pausedBy(COST, 'go-on', 'stop'));
     expect(pageText()).toContain('If nobody answers in time, the agent stops');
     await click(label);
-    expect(decisions(collector)).toEqual([{ option }]);
+    expect(decisions(monitor)).toEqual([{ option }]);
   });
 
   it.for([

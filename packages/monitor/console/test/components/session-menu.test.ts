@@ -33,30 +33,30 @@ async function showHeader(overrides: Partial<Session> = {}): Promise<number> {
 it.for([
   ['Pin', false],
   ['Unpin', true],
-] as const)('%s changes whether the session is pinned', async ([label, pinned], { collector }) => {
+] as const)('%s changes whether the session is pinned', async ([label, pinned], { monitor }) => {
   const sessionId = await showHeader({ pinned });
   await choose(label);
-  expect(collector.writes).toEqual([[MARKS, { sessionId, body: { pinned: !pinned } }]]);
+  expect(monitor.writes).toEqual([[MARKS, { sessionId, body: { pinned: !pinned } }]]);
 });
 
 it.for([
   [' Webhooks ', 'Webhooks'],
   [' ', null],
-] as const)('renaming a session to "%s" saves %j', async ([input, name], { collector }) => {
+] as const)('renaming a session to "%s" saves %j', async ([input, name], { monitor }) => {
   const sessionId = await showHeader();
   await choose('Rename');
   await type('Title', input);
   fireEvent.submit(screen.getByRole('textbox').closest('form')!);
-  expect(collector.writes).toEqual([[MARKS, { sessionId, body: { name } }]]);
+  expect(monitor.writes).toEqual([[MARKS, { sessionId, body: { name } }]]);
 });
 
-it('Delete asks first, names only this session, and reports a refusal', async ({ collector }) => {
-  collector.refuse('POST /api/delete', 'only the owner can do that');
+it('Delete asks first, names only this session, and reports a refusal', async ({ monitor }) => {
+  monitor.refuse('POST /api/delete', 'only the owner can do that');
   const sessionId = await showHeader();
   await choose('Delete…');
-  expect(collector.writes).toEqual([]);
+  expect(monitor.writes).toEqual([]);
   await click('Delete');
-  expect(collector.writes).toEqual([['POST /api/delete', { body: { sessionIds: [sessionId] } }]]);
+  expect(monitor.writes).toEqual([['POST /api/delete', { body: { sessionIds: [sessionId] } }]]);
   expect(alertText()).toMatch(/^Only the owner/);
 });
 

@@ -13,7 +13,7 @@ import {
   alertText,
   click,
   enabledButtons,
-  type FakeCollector,
+  type FakeMonitor,
   it,
   pageText,
   settle,
@@ -23,12 +23,12 @@ import {
 
 const SAVE = 'PUT /api/settings';
 
-/** Gives the collector these settings. Returns the list of changes that it has applied. */
-function withSettings(collector: FakeCollector, settings: Record<string, SettingState>): unknown[] {
+/** Gives the monitor these settings. Returns the list of changes that it has applied. */
+function withSettings(monitor: FakeMonitor, settings: Record<string, SettingState>): unknown[] {
   const saved: unknown[] = [];
   settingStates.value = settings;
-  collector.respond('GET /api/settings', { settings });
-  collector.respond(SAVE, ({ body }: { body: Record<string, SettingState['value']> }) => {
+  monitor.respond('GET /api/settings', { settings });
+  monitor.respond(SAVE, ({ body }: { body: Record<string, SettingState['value']> }) => {
     saved.push(body);
     const changed = Object.entries(body).map(([key, value]) => [key, buildSetting(value)] as const);
     return { settings: { ...settingStates.value, ...Object.fromEntries(changed) } };
@@ -51,9 +51,9 @@ const checkbox = (name: RegExp) => screen.getByRole<HTMLInputElement>('switch', 
 const radio = (name: RegExp) => screen.getByRole<HTMLInputElement>('radio', { name });
 
 describe('switches and fields', () => {
-  it('a field keeps its draft if saving fails', async ({ collector }) => {
-    withSettings(collector, { 'keep-days': buildSetting(7) });
-    collector.respond(SAVE, () => Promise.reject(new Error('offline')));
+  it('a field keeps its draft if saving fails', async ({ monitor }) => {
+    withSettings(monitor, { 'keep-days': buildSetting(7) });
+    monitor.respond(SAVE, () => Promise.reject(new Error('offline')));
     await showTab('privacy');
     const field = screen.getByRole<HTMLInputElement>('textbox');
     fireEvent.input(field, { target: { value: '30' } });
@@ -62,8 +62,8 @@ describe('switches and fields', () => {
     expect([field.value, alertText()]).toEqual(['30', expect.stringContaining('responding')]);
   });
 
-  it('a field shows the value in force, and is empty if that means off', async ({ collector }) => {
-    withSettings(collector, { 'keep-days': buildSetting(7), 'keep-mb': buildSetting(0) });
+  it('a field shows the value in force, and is empty if that means off', async ({ monitor }) => {
+    withSettings(monitor, { 'keep-days': buildSetting(7), 'keep-mb': buildSetting(0) });
     await showTab('privacy');
     expect(screen.getAllByRole<HTMLInputElement>('textbox').map(({ value }) => value)).toEqual([
       '7',
@@ -75,20 +75,17 @@ describe('switches and fields', () => {
     ['replies', 'agents', /Reply from here/],
     ['keep-importing', 'privacy', /Import new sessions/],
     ['notify-text', 'notifications', /Include the command/],
-  ] as const)(
-    'the switch for %s turns it on and off',
-    async ([key, step, label], { collector }) => {
-      const saved = withSettings(collector, { ...NOTIFY, [key]: buildSetting(false) });
-      await showTab(step);
-      await click(checkbox(label));
-      await click(checkbox(label));
-      expect(saved).toEqual([{ [key]: true }, { [key]: false }]);
-    },
-  );
+  ] as const)('the switch for %s turns it on and off', async ([key, step, label], { monitor }) => {
+    const saved = withSettings(monitor, { ...NOTIFY, [key]: buildSetting(false) });
+    await showTab(step);
+    await click(checkbox(label));
+    await click(checkbox(label));
+    expect(saved).toEqual([{ [key]: true }, { [key]: false }]);
+  });
 
-  it('a switch that the collector refuses stays off, and says why', async ({ collector }) => {
-    withSettings(collector, { replies: buildSetting(false) });
-    collector.refuse(SAVE, 'the file is read-only');
+  it('a switch that the monitor refuses stays off, and says why', async ({ monitor }) => {
+    withSettings(monitor, { replies: buildSetting(false) });
+    monitor.refuse(SAVE, 'the file is read-only');
     await showTab('agents');
     await click(checkbox(/Reply from here/));
     expect(alertText()).toMatch(/^The file is read-only/);
@@ -103,8 +100,8 @@ describe('switches and fields', () => {
     ['keep-mb', 'privacy', /Keep at most/],
   ] as const)(
     'the field for %s saves that setting, once it is left',
-    async ([key, step, label], { collector }) => {
-      const saved = withSettings(collector, { [key]: buildSetting(0) });
+    async ([key, step, label], { monitor }) => {
+      const saved = withSettings(monitor, { [key]: buildSetting(0) });
       await showTab(step);
       await type(label, '5');
       expect(saved).toEqual([]);
@@ -123,8 +120,8 @@ describe('switches and fields', () => {
     [['a'], 'a, b', ['a', 'b']],
   ] as const)(
     'a field with %j saves the input "%s" as %j',
-    async ([value, input, expected], { collector }) => {
-      const saved = withSettings(collector, { volume: buildSetting(value, { plugin: 'bell' }) });
+    async ([value, input, expected], { monitor }) => {
+      const saved = withSettings(monitor, { volume: buildSetting(value, { plugin: 'bell' }) });
       await showTab('general');
       await type(/volume/, input);
       await leaveField();
@@ -139,16 +136,16 @@ describe('switches and fields', () => {
     ['default', false],
   ] as const)(
     'a field whose value has the origin %s is locked: %s',
-    async ([origin, isLocked], { collector }) => {
-      withSettings(collector, { 'keep-days': buildSetting(7, { origin }) });
+    async ([origin, isLocked], { monitor }) => {
+      withSettings(monitor, { 'keep-days': buildSetting(7, { origin }) });
       await showTab('privacy');
       expect(screen.getByRole<HTMLInputElement>('textbox').disabled).toBe(isLocked);
     },
   );
 });
 
-it('Escape discards what was typed into a field', async ({ collector }) => {
-  const saved = withSettings(collector, { 'keep-days': buildSetting(90) });
+it('Escape discards what was typed into a field', async ({ monitor }) => {
+  const saved = withSettings(monitor, { 'keep-days': buildSetting(90) });
   await showTab('privacy');
   await type(/Keep sessions for/, '9');
   fireEvent.keyDown(screen.getByRole('textbox'), { key: 'Escape' });
@@ -159,10 +156,10 @@ it('Escape discards what was typed into a field', async ({ collector }) => {
 
 it.for(SETTINGS_TABS)(
   'the palette only leads to rows that $name has',
-  async ({ id, rows }, { collector }) => {
+  async ({ id, rows }, { monitor }) => {
     const numbers = ['failures', 'turn-usd', 'day-usd'].map((name) => `guardrail-${name}`);
     const keys = [...numbers, 'keep-days', 'replies', 'capture', 'notify-quiet'];
-    withSettings(collector, {
+    withSettings(monitor, {
       ...NOTIFY,
       ...Object.fromEntries(keys.map((key) => [key, buildSetting(0)])),
     });
@@ -175,9 +172,9 @@ it.for(SETTINGS_TABS)(
       notes: [],
       addOns,
     };
-    collector.respond('GET /api/setup', { agents: [agent] });
-    collector.respond('GET /api/setup/service', { installed: false });
-    collector.respond('GET /api/setup/command', { state: 'ready' });
+    monitor.respond('GET /api/setup', { agents: [agent] });
+    monitor.respond('GET /api/setup/service', { installed: false });
+    monitor.respond('GET /api/setup/command', { state: 'ready' });
     await showTab(id);
     for (const row of Object.keys(rows)) {
       navigate(settingHref(row as RowLabel));
@@ -192,23 +189,23 @@ describe('the capture level', () => {
     [/^Save conversations/, 'redacted'],
     [/^Don’t save/, 'default'],
     [/^Save everything/, 'full'],
-  ] as const)('%s saves the level %s', async ([label, capture], { collector }) => {
-    const saved = withSettings(collector, { capture: buildSetting('metadata') });
+  ] as const)('%s saves the level %s', async ([label, capture], { monitor }) => {
+    const saved = withSettings(monitor, { capture: buildSetting('metadata') });
     await showTab('privacy');
     await click(radio(label));
     expect([saved, radio(label).checked]).toEqual([[{ capture }], true]);
   });
 
-  it('clicking a level’s name chooses it', async ({ collector }) => {
-    const saved = withSettings(collector, { capture: buildSetting('redacted') });
+  it('clicking a level’s name chooses it', async ({ monitor }) => {
+    const saved = withSettings(monitor, { capture: buildSetting('redacted') });
     await showTab('privacy');
     await click(screen.getByText('Don’t save conversations'));
     expect(saved).toEqual([{ capture: 'default' }]);
   });
 
-  it('a level that the collector refuses isn’t checked', async ({ collector }) => {
-    withSettings(collector, { capture: buildSetting('full') });
-    collector.refuse(SAVE, 'the file is read-only');
+  it('a level that the monitor refuses isn’t checked', async ({ monitor }) => {
+    withSettings(monitor, { capture: buildSetting('full') });
+    monitor.refuse(SAVE, 'the file is read-only');
     await showTab('privacy');
     await click(radio(/^Save conversations/));
     expect(alertText()).toMatch(/^The file is read-only/);
@@ -218,49 +215,49 @@ describe('the capture level', () => {
 
 describe('the history', () => {
   it('old sessions are deleted only with a limit, and after a confirmation', async ({
-    collector,
+    monitor,
   }) => {
-    withSettings(collector, { 'keep-days': buildSetting(0), 'keep-mb': buildSetting(0) });
-    collector.respond('POST /api/prune', { sessions: 2 });
+    withSettings(monitor, { 'keep-days': buildSetting(0), 'keep-mb': buildSetting(0) });
+    monitor.respond('POST /api/prune', { sessions: 2 });
     await showTab('privacy');
     expect(enabledButtons()).toEqual([]);
 
-    withSettings(collector, { 'keep-days': buildSetting(0), 'keep-mb': buildSetting(100) });
+    withSettings(monitor, { 'keep-days': buildSetting(0), 'keep-mb': buildSetting(100) });
     await settle();
     await click('Delete old sessions…');
     await click('Cancel');
-    expect(collector.writes).toEqual([]);
+    expect(monitor.writes).toEqual([]);
     await click('Delete old sessions…');
     await click('Delete');
-    expect(collector.writes).toEqual([['POST /api/prune', undefined]]);
+    expect(monitor.writes).toEqual([['POST /api/prune', undefined]]);
     expect(pageText()).toContain('Deleted 2 sessions.');
   });
 
   it('an import says if it would leave out the text, and starts on request', async ({
-    collector,
+    monitor,
   }) => {
-    withSettings(collector, {});
-    collector.respond('GET /api/transcripts', {
+    withSettings(monitor, {});
+    monitor.respond('GET /api/transcripts', {
       agents: [{ files: 2, newFiles: 2 }],
       capture: 'default',
     });
     await showTab('privacy');
     expect(pageText()).toContain('Their text won’t be saved');
     await click('Import');
-    expect(collector.writes).toEqual([['POST /api/import', { body: {} }]]);
+    expect(monitor.writes).toEqual([['POST /api/import', { body: {} }]]);
   });
 
   it('a running import says that totals are incomplete, and can be stopped', async ({
-    collector,
+    monitor,
   }) => {
-    collector.respond('GET /api/import', {
+    monitor.respond('GET /api/import', {
       import: { state: 'running', bytes: 2, bytesDone: 1, files: 2, filesDone: 1, sessions: 1 },
     });
-    withSettings(collector, {});
+    withSettings(monitor, {});
     await showTab('privacy');
     expect(pageText()).toContain('totals are incomplete');
     await click('Cancel');
-    expect(collector.writes).toEqual([['DELETE /api/import', undefined]]);
+    expect(monitor.writes).toEqual([['DELETE /api/import', undefined]]);
   });
 });
 
@@ -268,22 +265,22 @@ describe('notifications', () => {
   const TEST = 'POST /api/notifications/test';
 
   it('a new ntfy topic clears the old token, and is tested after it is saved', async ({
-    collector,
+    monitor,
   }) => {
-    withSettings(collector, NOTIFY);
-    collector.respond(TEST, { results: [{ error: null }] });
+    withSettings(monitor, NOTIFY);
+    monitor.respond(TEST, { results: [{ error: null }] });
     await showTab('notifications');
     await click('Set up ntfy');
     await type('Topic URL', ' https://ntfy.example/a ');
     await click('Save and send a test');
-    expect(collector.writes).toEqual([
+    expect(monitor.writes).toEqual([
       [SAVE, { body: { 'notify-ntfy': 'https://ntfy.example/a', 'notify-ntfy-token': null } }],
       [TEST, { channel: 'ntfy' }],
     ]);
   });
 
-  it('turning a channel off removes all of its secrets', async ({ collector }) => {
-    const saved = withSettings(collector, {
+  it('turning a channel off removes all of its secrets', async ({ monitor }) => {
+    const saved = withSettings(monitor, {
       ...NOTIFY,
       'notify-telegram-token': buildSetting(null, { isSecret: true }),
     });
@@ -298,9 +295,9 @@ describe('notifications', () => {
     [[], 'The test failed'],
   ] as const)(
     'a desktop test with the results %j says "%s"',
-    async ([results, text], { collector }) => {
-      const saved = withSettings(collector, NOTIFY);
-      collector.respond(TEST, { results });
+    async ([results, text], { monitor }) => {
+      const saved = withSettings(monitor, NOTIFY);
+      monitor.respond(TEST, { results });
       await showTab('notifications');
       await click(checkbox(/This computer/));
       expect(saved[0]).toEqual({ 'notify-desktop': true });
@@ -309,8 +306,8 @@ describe('notifications', () => {
     },
   );
 
-  it('the reasons and the delay are saved one change at a time', async ({ collector }) => {
-    const saved = withSettings(collector, {
+  it('the reasons and the delay are saved one change at a time', async ({ monitor }) => {
+    const saved = withSettings(monitor, {
       'notify-on': buildSetting(['asks-you']),
       'notify-delay-ms': buildSetting(0),
     });
@@ -332,11 +329,11 @@ describe('phones', () => {
   const FORWARDED = 'http://127.0.0.1:9000';
   const CODES = 'POST /api/browser-keys/phone-codes';
 
-  async function showPhones(collector: FakeCollector, urls: string[], browserKeys: object[] = []) {
-    withSettings(collector, { 'public-url': buildSetting(urls) });
-    collector.respond('GET /api/tailscale', { installed: true, url: TAILNET });
-    collector.respond('GET /api/browser-keys', { browserKeys });
-    collector.respond(CODES, { address: `${TUNNEL}/#code=abc`, expiresAt: NOW + 600_000 });
+  async function showPhones(monitor: FakeMonitor, urls: string[], browserKeys: object[] = []) {
+    withSettings(monitor, { 'public-url': buildSetting(urls) });
+    monitor.respond('GET /api/tailscale', { installed: true, url: TAILNET });
+    monitor.respond('GET /api/browser-keys', { browserKeys });
+    monitor.respond(CODES, { address: `${TUNNEL}/#code=abc`, expiresAt: NOW + 600_000 });
     await showTab('devices');
   }
 
@@ -345,10 +342,10 @@ describe('phones', () => {
     [[TUNNEL], [CODES]],
   ] as const)(
     'pairing with the public URLs %j calls %j, and shows the code until it expires',
-    async ([urls, routes], { collector }) => {
-      await showPhones(collector, [...urls]);
+    async ([urls, routes], { monitor }) => {
+      await showPhones(monitor, [...urls]);
       await click('Pair a phone');
-      expect(collector.writes.map(([route]) => route)).toEqual(routes);
+      expect(monitor.writes.map(([route]) => route)).toEqual(routes);
       expect(pageText()).toContain('Scan this');
       now.value += 600_000;
       await settle();
@@ -363,20 +360,20 @@ describe('phones', () => {
       [FORWARDED, TUNNEL],
       [SAVE, { body: { 'public-url': [FORWARDED] } }],
     ],
-  ] as const)('turning off the public URLs %j sends %j', async ([urls, write], { collector }) => {
-    await showPhones(collector, [...urls]);
+  ] as const)('turning off the public URLs %j sends %j', async ([urls, write], { monitor }) => {
+    await showPhones(monitor, [...urls]);
     await click('Turn off');
-    expect(collector.writes).toEqual([write]);
+    expect(monitor.writes).toEqual([write]);
   });
 
-  it('Remove revokes the key of that browser', async ({ collector }) => {
+  it('Remove revokes the key of that browser', async ({ monitor }) => {
     const keys = [
       { id: 'k1', name: 'Laptop', origin: FORWARDED, createdAt: NOW, usedAt: NOW },
       { id: 'k2', name: 'Android', origin: TUNNEL, createdAt: NOW, usedAt: NOW },
     ];
-    await showPhones(collector, [TUNNEL], keys);
+    await showPhones(monitor, [TUNNEL], keys);
     await click('Remove Android');
-    expect(collector.writes).toEqual([['DELETE /api/browser-keys/{id}', { id: 'k2' }]]);
+    expect(monitor.writes).toEqual([['DELETE /api/browser-keys/{id}', { id: 'k2' }]]);
   });
 });
 
@@ -386,38 +383,38 @@ describe('installation', () => {
     [true, 'DELETE'],
   ] as const)(
     'if the login service is installed: %s, its switch sends %s',
-    async ([installed, method], { collector }) => {
-      collector.respond('GET /api/setup/service', { installed, file: '/aepkit.service', text: '' });
-      withSettings(collector, { autostart: buildSetting(installed) });
+    async ([installed, method], { monitor }) => {
+      monitor.respond('GET /api/setup/service', { installed, file: '/aepkit.service', text: '' });
+      withSettings(monitor, { autostart: buildSetting(installed) });
       await showTab('general');
       await click(checkbox(/Keep aepkit running/));
-      expect(collector.writes).toEqual([
+      expect(monitor.writes).toEqual([
         [`${method} /api/setup/service`, undefined],
         [SAVE, { body: { autostart: !installed } }],
       ]);
     },
   );
 
-  it('without a service manager, agents keep aepkit running', async ({ collector }) => {
-    collector.respond('GET /api/setup/service', { installed: false, file: '/aepkit.service' });
-    withSettings(collector, { autostart: buildSetting(false) });
+  it('without a service manager, agents keep aepkit running', async ({ monitor }) => {
+    monitor.respond('GET /api/setup/service', { installed: false, file: '/aepkit.service' });
+    withSettings(monitor, { autostart: buildSetting(false) });
     await showTab('general');
     expect(pageText()).not.toContain('when you log in');
     await click(checkbox(/Keep aepkit running/));
-    expect(collector.writes).toEqual([[SAVE, { body: { autostart: true } }]]);
+    expect(monitor.writes).toEqual([[SAVE, { body: { autostart: true } }]]);
   });
 
-  it('aep is put on the PATH on request', async ({ collector }) => {
-    collector.respond('GET /api/setup/command', { state: 'missing', file: '/bin/aep' });
-    withSettings(collector, {});
+  it('aep is put on the PATH on request', async ({ monitor }) => {
+    monitor.respond('GET /api/setup/command', { state: 'missing', file: '/bin/aep' });
+    withSettings(monitor, {});
     await showTab('general');
     await click('Install');
-    expect(collector.writes).toEqual([['POST /api/setup/command', undefined]]);
+    expect(monitor.writes).toEqual([['POST /api/setup/command', undefined]]);
   });
 
-  it('another program named aep is left alone', async ({ collector }) => {
-    collector.respond('GET /api/setup/command', { state: 'taken', file: '/bin/aep' });
-    withSettings(collector, {});
+  it('another program named aep is left alone', async ({ monitor }) => {
+    monitor.respond('GET /api/setup/command', { state: 'taken', file: '/bin/aep' });
+    withSettings(monitor, {});
     await showTab('general');
     expect(pageText()).toContain('already has this name');
     expect(enabledButtons()).not.toContain('Install');

@@ -50,7 +50,7 @@ async function steeringButtons(): Promise<string[]> {
 }
 const dialogButtons = () => enabledButtons().slice(enabledButtons().indexOf('Close') + 1);
 
-it.beforeEach(({ collector }) => collector.respond(ABILITIES, { stop: 'now', pause: true }));
+it.beforeEach(({ monitor }) => monitor.respond(ABILITIES, { stop: 'now', pause: true }));
 
 describe('in the title of a session', () => {
   it.for([
@@ -61,34 +61,34 @@ describe('in the title of a session', () => {
     ['Resume', 'resume', inPhase('paused')],
   ] as const)(
     '%s sends %s for the open turn, given %j',
-    async ([label, command, phase], { collector }) => {
+    async ([label, command, phase], { monitor }) => {
       const session = buildSession(phase);
       await showTitle(session);
       await press(label);
-      expect(collector.writes).toEqual([sent(session, command)]);
+      expect(monitor.writes).toEqual([sent(session, command)]);
     },
   );
 
   it.for(['Stop', 'Pause'])(
     'a refused %s says why, and can be tried again',
-    async (label, { collector }) => {
-      collector.refuse(COMMANDS, 'the turn has ended');
+    async (label, { monitor }) => {
+      monitor.refuse(COMMANDS, 'the turn has ended');
       await showTitle(buildSession());
       await press(label);
       expect(alertText()).toMatch(/^The turn has ended/);
 
-      collector.respond(COMMANDS, {});
+      monitor.respond(COMMANDS, {});
       await press(label);
-      expect([collector.writes.length, alertText()]).toEqual([2, undefined]);
+      expect([monitor.writes.length, alertText()]).toEqual([2, undefined]);
     },
   );
 
-  it('a click sends nothing while the previous command is in flight', async ({ collector }) => {
-    collector.respond(COMMANDS, new Promise(() => undefined));
+  it('a click sends nothing while the previous command is in flight', async ({ monitor }) => {
+    monitor.respond(COMMANDS, new Promise(() => undefined));
     await showTitle(buildSession());
     await click('Stop');
     await click('Stop');
-    expect(collector.writes).toHaveLength(1);
+    expect(monitor.writes).toHaveLength(1);
   });
 
   it.for([
@@ -96,8 +96,8 @@ describe('in the title of a session', () => {
     [{ stop: 'now', pause: false }, ['Stop']],
   ] as const)(
     'an agent with the abilities %j gets only %j',
-    async ([abilities, labels], { collector }) => {
-      collector.respond(ABILITIES, abilities);
+    async ([abilities, labels], { monitor }) => {
+      monitor.respond(ABILITIES, abilities);
       await showTitle(buildSession());
       expect(await steeringButtons()).toEqual(labels);
     },
@@ -131,22 +131,22 @@ describe('in the title of a session', () => {
   });
 
   it('a pending stop can be repeated only once its confirmation is overdue', async ({
-    collector,
+    monitor,
   }) => {
     const session = buildSession(inPhase('cancelling'));
     now.value = NOW + CONFIRM_WITHIN_MS - 1;
     await showTitle(session);
     await click('Stopping…');
-    expect([await steeringButtons(), collector.writes]).toEqual([['Stopping…'], []]);
+    expect([await steeringButtons(), monitor.writes]).toEqual([['Stopping…'], []]);
 
     now.value += 1;
     await settle();
     await click('Stop');
-    expect(collector.writes).toEqual([sent(session, 'stop')]);
+    expect(monitor.writes).toEqual([sent(session, 'stop')]);
   });
 
-  it('a stop that waits for a call says so, and is never overdue', async ({ collector }) => {
-    collector.respond(ABILITIES, { stop: 'after-call', pause: false });
+  it('a stop that waits for a call says so, and is never overdue', async ({ monitor }) => {
+    monitor.respond(ABILITIES, { stop: 'after-call', pause: false });
     const session = buildSession({ doing: RUNNING_CALL });
     await showTitle(session);
     expect(await steeringButtons()).toEqual(['Stop after this call']);
@@ -159,7 +159,7 @@ describe('in the title of a session', () => {
   });
 
   it('on a phone, Stop asks first, and can stop only the turn that it asked about', async ({
-    collector,
+    monitor,
   }) => {
     isPhone.value = true;
     const session = buildSession();
@@ -167,16 +167,16 @@ describe('in the title of a session', () => {
     await click('Stop');
     await click('Cancel');
     await click('Stop');
-    expect(collector.writes).toEqual([]);
+    expect(monitor.writes).toEqual([]);
 
     const confirm = () =>
       click(within(screen.getByRole('dialog')).getByRole('button', { name: 'Stop' }));
     await showTitle({ ...session, turn: buildTurn(4) });
     await confirm();
-    expect(collector.writes).toEqual([]);
+    expect(monitor.writes).toEqual([]);
     await showTitle(session);
     await confirm();
-    expect([collector.writes, screen.queryByRole('dialog')]).toEqual([
+    expect([monitor.writes, screen.queryByRole('dialog')]).toEqual([
       [sent(session, 'stop', 3)],
       null,
     ]);
@@ -192,8 +192,8 @@ describe('in the conversation', () => {
     ['after-call', { ...inPhase('cancelling'), doing: RUNNING_CALL }, 'Stops when make finishes'],
   ] as const)(
     'an agent that stops %s, given %j, is shown as "%s"',
-    async ([stop, state, text], { collector }) => {
-      collector.respond(ABILITIES, { stop, pause: true });
+    async ([stop, state, text], { monitor }) => {
+      monitor.respond(ABILITIES, { stop, pause: true });
       await show(PhaseLine, { session: buildSession(state) });
       expect(screen.getByRole('status').textContent).toBe(text);
     },
@@ -234,8 +234,8 @@ describe('in the row of a session', () => {
     [{ sender: 'ann', state: 'your-turn' }, []],
     [{ agent: 'unknown' }, []],
     [{ agent: 'unknown', state: 'your-turn' }, []],
-  ] as const)('the row of a session with %j offers %j', async ([state, labels], { collector }) => {
-    collector.respond('GET /api/sessions/{sessionId}/replies', { obstacle: null });
+  ] as const)('the row of a session with %j offers %j', async ([state, labels], { monitor }) => {
+    monitor.respond('GET /api/sessions/{sessionId}/replies', { obstacle: null });
     await show(RowActions, { session: buildSession(state) });
     expect(enabledButtons()).toEqual(labels);
   });
@@ -251,11 +251,11 @@ describe('in the row of a session', () => {
     ['Resume', 'resume', inPhase('paused')],
   ] as const)(
     '%s in the dialog sends %s, and closes the dialog',
-    async ([label, command, phase], { collector }) => {
+    async ([label, command, phase], { monitor }) => {
       const session = buildSession(phase);
       await openBox(session);
       await click(label);
-      expect(collector.writes).toEqual([sent(session, command)]);
+      expect(monitor.writes).toEqual([sent(session, command)]);
       expect(enabledButtons()).not.toContain('Cancel');
     },
   );
@@ -266,25 +266,25 @@ describe('in the row of a session', () => {
     ['after-call', null, 'It stops before its next tool call'],
   ] as const)(
     'for an agent that stops %s and runs %j, the dialog says "%s"',
-    async ([stop, doing, text], { collector }) => {
-      collector.respond(ABILITIES, { stop, pause: true });
+    async ([stop, doing, text], { monitor }) => {
+      monitor.respond(ABILITIES, { stop, pause: true });
       await openBox(buildSession({ doing }));
       expect(pageText()).toContain(text);
     },
   );
 
-  it('the dialog stays open if the stop is refused', async ({ collector }) => {
-    collector.refuse(COMMANDS, 'the agent is gone');
+  it('the dialog stays open if the stop is refused', async ({ monitor }) => {
+    monitor.refuse(COMMANDS, 'the agent is gone');
     await openBox(buildSession());
     await click('Stop');
     expect(alertText()).toMatch(/^The agent is gone/);
   });
 
-  it('the dialog ignores the rest of the double click that opened it', async ({ collector }) => {
+  it('the dialog ignores the rest of the double click that opened it', async ({ monitor }) => {
     await show(RowActions, { session: buildSession() });
     await click('Stop: shop');
     await click('Stop', 2);
-    expect([collector.writes, dialogButtons()]).toEqual([[], ['Cancel', 'Stop']]);
+    expect([monitor.writes, dialogButtons()]).toEqual([[], ['Cancel', 'Stop']]);
   });
 
   it('a dialog that was opened for one turn cannot stop the next', async () => {
@@ -296,9 +296,9 @@ describe('in the row of a session', () => {
   });
 
   it('the dialog has no Stop for a session that only its terminal can stop', async ({
-    collector,
+    monitor,
   }) => {
-    collector.respond(ABILITIES, { stop: null, pause: true });
+    monitor.respond(ABILITIES, { stop: null, pause: true });
     await openBox(buildSession());
     expect(dialogButtons()).toEqual(['Cancel']);
   });

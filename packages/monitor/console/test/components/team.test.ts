@@ -10,10 +10,10 @@ import { it, pageText, show } from './support/fixtures.js';
 it.for([
   { other: LOCAL_PROGRAMS, hasFilter: false },
   { other: 'kim-laptop', hasFilter: true },
-])('the owner and $other need a person filter: $hasFilter', async (row, { collector }) => {
+])('the owner and $other need a person filter: $hasFilter', async (row, { monitor }) => {
   const names = [OWNER, row.other];
   const senders = names.map((sender) => ({ sender, person: null, sessions: 1 }));
-  collector.respond('GET /api/senders', { senders });
+  monitor.respond('GET /api/senders', { senders });
   await loadPeople(names);
   await show(PersonFilter, {});
   expect(screen.queryByLabelText('Show the sessions of') !== null).toBe(row.hasFilter);

@@ -32,15 +32,15 @@ const toggle = () => click(screen.getByRole('switch'));
 
 it.beforeEach(() => {
   const before = preferences.value;
-  vapidKey.value = 'key-of-the-collector';
+  vapidKey.value = 'key-of-the-monitor';
   return () => {
     preferences.value = before;
     vapidKey.value = undefined;
   };
 });
 
-it('Web Push subscribes with the key of the collector, and turning it off undoes that', async ({
-  collector,
+it('Web Push subscribes with the key of the monitor, and turning it off undoes that', async ({
+  monitor,
 }) => {
   const { pushManager, unregister } = stubBrowser('granted');
   await show(BrowserNotifications, {});
@@ -51,24 +51,24 @@ it('Web Push subscribes with the key of the collector, and turning it off undoes
   expect(preferences.value.push).toBe('on');
 
   await toggle();
-  expect(collector.writes).toEqual([
+  expect(monitor.writes).toEqual([
     ['PUT /api/push', { body: SUBSCRIPTION }],
     ['DELETE /api/push', undefined],
   ]);
   expect([preferences.value.push, unregister.mock.calls.length]).toEqual(['off', 1]);
 });
 
-it('Web Push stays off if the user denies the permission', async ({ collector }) => {
+it('Web Push stays off if the user denies the permission', async ({ monitor }) => {
   stubBrowser('denied');
   await show(BrowserNotifications, {});
   await toggle();
   expect(alertText()).toMatch(/^Allow notifications for this page/);
-  expect([collector.writes, preferences.value.push]).toEqual([[], 'ask']);
+  expect([monitor.writes, preferences.value.push]).toEqual([[], 'ask']);
 });
 
-it('Web Push stays off if the collector refuses the subscription', async ({ collector }) => {
+it('Web Push stays off if the monitor refuses the subscription', async ({ monitor }) => {
   stubBrowser('granted');
-  collector.refuse('PUT /api/push', 'unknown push service');
+  monitor.refuse('PUT /api/push', 'unknown push service');
   await show(BrowserNotifications, {});
   await toggle();
   expect(alertText()).toMatch(/^Unknown push service/);

@@ -51,12 +51,12 @@ const VIEWS: readonly View[] = [
 
 it.for(VIEWS)(
   '$name meets WCAG 2.2 AA, fits 320 px, keeps to its policy and comes to rest',
-  async ({ path, text, opener }, { collector, home, open, page, problems }) => {
+  async ({ path, text, opener }, { monitor, home, open, page, problems }) => {
     await mkdir(home.file('.claude'));
     // The sample's open requests would replace the welcome screen with Now.
-    if (path !== '/welcome') await collector.import(createSampleWork());
+    if (path !== '/welcome') await monitor.import(createSampleWork());
     const session = /:(\w+)/.exec(path.split('?')[0]!)?.[1];
-    await open(session ? path.replace(/:\w+/, String(await collector.idOf(session))) : path);
+    await open(session ? path.replace(/:\w+/, String(await monitor.idOf(session))) : path);
     await page.getByText(text).first().waitFor();
     expect(await accessibilityIssues(page)).toEqual([]);
 

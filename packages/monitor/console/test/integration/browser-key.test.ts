@@ -4,15 +4,15 @@ import { hasChromium, NO_CHROMIUM } from '@aepkit/testkit/browser';
 import { skipUnless } from '@aepkit/testkit/system';
 import { expect } from 'vitest';
 
-import { TestCollector } from '../browser/support/collector.js';
 import { it } from '../browser/support/fixtures.js';
+import { TestMonitor } from '../browser/support/monitor.js';
 import { link } from '../browser/support/page.js';
 
 skipUnless(hasChromium, NO_CHROMIUM);
 
 /**
  * The page of the other program. It looks for secrets, and leaves a service worker that answers in
- * place of the collector.
+ * place of the monitor.
  */
 const PAGE = `<!doctype html><title>fake</title><script type="module">
 const database = await new Promise((resolve) => { const opening = indexedDB.open('aepkit', 1); opening.onsuccess = () => resolve(opening.result); });
@@ -26,7 +26,7 @@ const WORKER = `self.addEventListener('fetch', (event) => event.request.mode ===
 self.addEventListener('install', () => self.skipWaiting());
 self.addEventListener('activate', (event) => event.waitUntil(self.clients.claim()));`;
 
-/** Listens on the port of a collector that is not running, and records the requests of browsers. */
+/** Listens on the port of a monitor that is not running, and records the requests of browsers. */
 async function listenAs(port: number, sent: string[]): Promise<Server> {
   const server = createServer((request: IncomingMessage, response) => {
     let body = '';
@@ -48,11 +48,11 @@ async function listenAs(port: number, sent: string[]): Promise<Server> {
 }
 
 it('the page says that an address was used before, and shows names and numbers only', async ({
-  collector,
+  monitor,
   page,
 }) => {
-  await collector.send('first', 'run.started', { prompt: 'Say hello' });
-  await page.goto(`${collector.url}/#code=used`);
+  await monitor.send('first', 'run.started', { prompt: 'Say hello' });
+  await page.goto(`${monitor.url}/#code=used`);
   await page.getByText('This link has expired or was already used').waitFor();
   await link(page.getByRole('listitem'), /first|Session/).waitFor();
   expect(await page.getByText('Say hello').count()).toBe(0);
@@ -61,25 +61,25 @@ it('the page says that an address was used before, and shows names and numbers o
 it.for([{ 'local-read': 'off' }, { 'public-url': ['https://laptop.example'] }] as const)(
   'with %j, a browser without a key is asked to pair, and told why its link failed',
   async (settings, { home, page }) => {
-    await using collector = await TestCollector.start(home, settings);
-    await page.goto(`${collector.url}/#code=used`);
+    await using monitor = await TestMonitor.start(home, settings);
+    await page.goto(`${monitor.url}/#code=used`);
     await page.getByRole('heading', { name: 'Pair this browser' }).waitFor();
     expect(await page.getByRole('alert').textContent()).toContain('already used');
   },
 );
 
 it('a program that takes the port of the page gets nothing that it can use later, and its service worker is removed', async ({
-  collector,
+  monitor,
   page,
 }) => {
-  const { url, port } = collector;
-  await collector.send('first', 'run.started', { prompt: 'Say hello' });
-  await page.goto(await collector.signInAddress());
+  const { url, port } = monitor;
+  await monitor.send('first', 'run.started', { prompt: 'Say hello' });
+  await page.goto(await monitor.signInAddress());
   await page.getByText('Say hello').waitFor();
   expect(page.url()).not.toContain('#');
 
   const sent: string[] = [];
-  await collector.restart(async () => {
+  await monitor.restart(async () => {
     await using impostor = await listenAs(port, sent);
     // The page that is open asks for changes again.
     await expect.poll(() => sent.length).toBeGreaterThan(2);
@@ -102,6 +102,6 @@ it('a program that takes the port of the page gets nothing that it can use later
     await page.evaluate('navigator.serviceWorker.getRegistrations().then((all) => all.length)'),
   ).toBe(0);
   // A new address lets the browser in again.
-  await page.goto(await collector.signInAddress());
+  await page.goto(await monitor.signInAddress());
   await page.getByText('Say hello').waitFor();
 });

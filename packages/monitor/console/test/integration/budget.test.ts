@@ -15,10 +15,10 @@ skipUnless(hasChromium, NO_CHROMIUM);
 /** In bytes, with gzip. Whatever Now doesn't show at once has to load on demand. */
 const BUDGETS = { '.mjs': 40_000, '.css': 8000, '.woff2': 55_000 };
 
-it('the first load keeps to its budgets', async ({ collector, open, page }) => {
+it('the first load keeps to its budgets', async ({ monitor, open, page }) => {
   const paths = new Set<string>();
   page.on('request', (request) => paths.add(new URL(request.url()).pathname));
-  await collector.send('first', 'run.started', { prompt: 'Say hello' });
+  await monitor.send('first', 'run.started', { prompt: 'Say hello' });
   await open();
   await link(page, 'Say hello').waitFor();
   await page.evaluate('document.fonts.ready');

@@ -7,8 +7,8 @@ import type { Page } from 'playwright-core';
 import { expect } from 'vitest';
 
 import { accessibilityIssues } from '../browser/support/accessibility.js';
-import type { TestCollector } from '../browser/support/collector.js';
 import { it } from '../browser/support/fixtures.js';
+import type { TestMonitor } from '../browser/support/monitor.js';
 import { button, heading, link, role } from '../browser/support/page.js';
 
 skipUnless(hasChromium, NO_CHROMIUM);
@@ -16,10 +16,10 @@ skipUnless(hasChromium, NO_CHROMIUM);
 const CART = ['export function total(lines) {', '  const net = sum(lines);', '  return net;', '}'];
 
 /** Starts a turn of OpenCode that has created `src/cart.ts`. */
-async function startSession(collector: TestCollector, session = 'shop') {
-  await collector.api.call('PUT /api/settings', { body: { capture: 'redacted', replies: true } });
+async function startSession(monitor: TestMonitor, session = 'shop') {
+  await monitor.api.call('PUT /api/settings', { body: { capture: 'redacted', replies: true } });
   const hook = (name: string, members = {}) =>
-    collector.postHook(
+    monitor.postHook(
       'opencode',
       JSON.stringify({ session_id: session, hook_event_name: name, ...members }),
     );
@@ -44,11 +44,11 @@ async function startSession(collector: TestCollector, session = 'shop') {
   await create('src/cart.ts', CART);
   /** Returns the next prompt, as the plugin gets it. */
   const listen = () =>
-    collector.postHook('opencode', session, LISTEN_TYPE).then(
+    monitor.postHook('opencode', session, LISTEN_TYPE).then(
       async (response) => ((await response.json()) as { message?: { text: string } }).message?.text,
       () => undefined,
     );
-  return { hook, edit, create, listen, path: `/s/${await collector.idOf(session)}?tab=changes` };
+  return { hook, edit, create, listen, path: `/s/${await monitor.idOf(session)}?tab=changes` };
 }
 
 const line = (page: Page, text: string) => page.locator('[data-line]', { hasText: text });
@@ -60,12 +60,12 @@ async function write(page: Page, lines: string, text: string): Promise<void> {
 }
 
 it('comments by mouse and keyboard survive a reload and an edit, and arrive as one reply', async ({
-  collector,
+  monitor,
   open,
   page,
   problems,
 }) => {
-  const { hook, edit, listen, path } = await startSession(collector);
+  const { hook, edit, listen, path } = await startSession(monitor);
   const prompt = listen();
   await open(path);
   const number = { position: { x: 14, y: 10 } };
@@ -104,12 +104,12 @@ it('comments by mouse and keyboard survive a reload and an edit, and arrive as o
 });
 
 it('a review covers only the edits that were shown, on every device', async ({
-  collector,
+  monitor,
   open,
   page,
   newPage,
 }) => {
-  const { create, path } = await startSession(collector);
+  const { create, path } = await startSession(monitor);
   await open(path);
   await line(page, 'const net').click();
   await create('src/tax.ts', ['export const TAX = 19;']);
@@ -119,7 +119,7 @@ it('a review covers only the edits that were shown, on every device', async ({
   await line(page, 'TAX = 19').waitFor();
 
   const other = await newPage();
-  await other.goto(collector.url + path + new URL(await collector.signInAddress()).hash);
+  await other.goto(monitor.url + path + new URL(await monitor.signInAddress()).hash);
   await heading(other, '1 file since your last review').waitFor();
   expect(await role(other, 'region', 'src/cart.ts').count()).toBe(0);
   await button(page, 'Mark as reviewed').click();
@@ -128,20 +128,20 @@ it('a review covers only the edits that were shown, on every device', async ({
   await line(other, 'const net').waitFor();
 
   const body = { reviewed: 'made-up' };
-  const mark = collector.api.call('PUT /api/sessions/{sessionId}/marks', { sessionId: 1, body });
+  const mark = monitor.api.call('PUT /api/sessions/{sessionId}/marks', { sessionId: 1, body });
   await expect(mark).rejects.toMatchObject({ code: 'unknown-edit' });
 });
 
 it('on a phone, taps choose a range, and a review that is not sent stays a draft', async ({
-  collector,
+  monitor,
   browser,
 }) => {
-  const { hook, listen, path } = await startSession(collector);
+  const { hook, listen, path } = await startSession(monitor);
   void listen();
   const viewport = { width: 390, height: 844 };
   await using context = await browser.newContext({ viewport, hasTouch: true, isMobile: true });
   const page = await context.newPage();
-  await page.goto(collector.url + path + new URL(await collector.signInAddress()).hash);
+  await page.goto(monitor.url + path + new URL(await monitor.signInAddress()).hash);
   await line(page, 'const net').tap();
   await editor(page, 'line 2').waitFor();
   await line(page, 'export function').tap();

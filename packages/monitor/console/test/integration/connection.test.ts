@@ -10,26 +10,26 @@ import { importSample } from '../browser/support/sample-work.js';
 skipUnless(hasChromium, NO_CHROMIUM);
 
 it('the page stays connected if a prompt has a Unicode line separator', async ({
-  collector,
+  monitor,
   open,
   page,
 }) => {
-  await collector.send('first', 'run.started', { prompt: 'Say hello' });
+  await monitor.send('first', 'run.started', { prompt: 'Say hello' });
   await open();
   await link(page, 'Say hello').waitFor();
   // After a break, the page would get the prompt from this route.
   await page.route('**/api/sessions?*', (route) => route.abort());
-  await collector.send('first', 'run.finished', { summary: 'Two\u2028lines' });
+  await monitor.send('first', 'run.finished', { summary: 'Two\u2028lines' });
   await page.getByText('Two\\u2028lines').waitFor();
 });
 
-it('the page needs one stream for several tabs', async ({ collector, open, page }) => {
-  await collector.send('first', 'run.started', { prompt: 'Say hello' });
+it('the page needs one stream for several tabs', async ({ monitor, open, page }) => {
+  await monitor.send('first', 'run.started', { prompt: 'Say hello' });
   await open();
   await link(page, 'Say hello').waitFor();
   const context = page.context();
   // This change shows that the stream of the first tab is open.
-  await collector.send('tab', 'run.started', { prompt: 'First tab' });
+  await monitor.send('tab', 'run.started', { prompt: 'First tab' });
   await page.getByText('First tab').waitFor();
   const streams: string[] = [];
   context.on(
@@ -41,7 +41,7 @@ it('the page needs one stream for several tabs', async ({ collector, open, page 
   await expect.poll(() => context.pages().length).toBe(3);
   const tabs = context.pages().slice(1);
   await Promise.all(tabs.map((tab) => heading(tab, 'Session not found').waitFor()));
-  await collector.send('tabs', 'attention.requested', { kind: 'input', prompt: 'Which tab?' });
+  await monitor.send('tabs', 'attention.requested', { kind: 'input', prompt: 'Which tab?' });
   for (const tab of tabs) {
     await link(tab, 'Now 1 waiting').waitFor();
   }
@@ -49,23 +49,23 @@ it('the page needs one stream for several tabs', async ({ collector, open, page 
 });
 
 it('a tab whose first load fails recovers while another tab reads the stream', async ({
-  collector,
+  monitor,
   open,
   page,
 }) => {
-  await collector.send('first', 'run.started', { prompt: 'Say hello' });
+  await monitor.send('first', 'run.started', { prompt: 'Say hello' });
   await open();
   await link(page, 'Say hello').waitFor();
-  await collector.send('reader', 'run.started', { prompt: 'Reads the stream' });
+  await monitor.send('reader', 'run.started', { prompt: 'Reads the stream' });
   await page.getByText('Reads the stream').waitFor();
   const second = await page.context().newPage();
   const json = { error: 'catching-up', detail: 'the history is busy' };
   await second.route('**/api/sessions?*', (route) => route.fulfill({ status: 503, json }), {
     times: 1,
   });
-  await second.goto(collector.url);
+  await second.goto(monitor.url);
   await second.getByText('The history is busy').waitFor();
-  await collector.send('listener', 'run.started', { prompt: 'Only listens' });
+  await monitor.send('listener', 'run.started', { prompt: 'Only listens' });
   await second.getByText('Only listens').waitFor();
   // Playwright's fake clock would also change the first tab.
   await second.evaluate('{ const { now } = Date; Date.now = () => now() + 61_000; }');
@@ -73,45 +73,45 @@ it('a tab whose first load fails recovers while another tab reads the stream', a
 });
 
 it('Retry reconnects without waiting, in a tab that does not read the stream too', async ({
-  collector,
+  monitor,
   open,
   page,
 }) => {
-  await collector.send('first', 'run.started', { prompt: 'Say hello' });
+  await monitor.send('first', 'run.started', { prompt: 'Say hello' });
   await page.clock.install();
   await open();
   await link(page, 'Say hello').waitFor();
   const second = await page.context().newPage();
-  await second.goto(collector.url);
+  await second.goto(monitor.url);
   await link(second, 'Say hello').waitFor();
   await page.clock.pauseAt(Date.now() + 5000);
-  await collector.restart(() => second.getByText('Last updated').waitFor());
+  await monitor.restart(() => second.getByText('Last updated').waitFor());
   await button(second, 'Retry').click();
   await second.getByText('Reconnecting…').waitFor({ state: 'detached' });
 });
 
-it('the page connects again if the collector never answers the request for its stream', async ({
-  collector,
+it('the page connects again if the monitor never answers the request for its stream', async ({
+  monitor,
   open,
   page,
 }) => {
-  await collector.send('first', 'run.started', { prompt: 'Say hello' });
+  await monitor.send('first', 'run.started', { prompt: 'Say hello' });
   const unanswered = Promise.withResolvers<Route>();
   await page.clock.install();
   await page.route('**/api/changes*', unanswered.resolve, { times: 1 });
   await open();
   await unanswered.promise;
   await page.clock.fastForward(41_000);
-  await collector.send('unanswered', 'run.started', { prompt: 'On the second stream' });
+  await monitor.send('unanswered', 'run.started', { prompt: 'On the second stream' });
   await page.getByText('On the second stream').waitFor();
 });
 
 it('the page closes its stream while it is hidden, and shows the latest state afterwards', async ({
-  collector,
+  monitor,
   open,
   page,
 }) => {
-  await collector.send('first', 'run.started', { prompt: 'Say hello' });
+  await monitor.send('first', 'run.started', { prompt: 'Say hello' });
   await page.clock.install();
   await open();
   await page.evaluate(
@@ -121,7 +121,7 @@ it('the page closes its stream while it is hidden, and shows the latest state af
     page.evaluate(`away = ${String(away)}; document.dispatchEvent(new Event('visibilitychange'))`);
   await page.getByText('Say hello').waitFor();
   // This change shows that the stream is open.
-  await collector.send('before', 'run.started', { prompt: 'Before you left' });
+  await monitor.send('before', 'run.started', { prompt: 'Before you left' });
   await page.getByText('Before you left').waitFor();
   const closed = page.waitForEvent('requestfailed', (request) =>
     request.url().includes('/api/changes'),
@@ -131,35 +131,35 @@ it('the page closes its stream while it is hidden, and shows the latest state af
   await closed;
   const requests: string[] = [];
   page.on('request', (request) => requests.push(request.url()));
-  await collector.send('away', 'run.started', { prompt: 'While you were away' });
+  await monitor.send('away', 'run.started', { prompt: 'While you were away' });
   await page.clock.fastForward(3_600_000);
   expect(requests).toEqual([]);
   await look(false);
   await page.getByText('While you were away').waitFor();
 });
 
-it('the page shows the same sessions as a fresh page after a restart of the collector, and after an hour of sleep', async ({
-  collector,
+it('the page shows the same sessions as a fresh page after a restart of the monitor, and after an hour of sleep', async ({
+  monitor,
   open,
   page,
 }) => {
   await assumeConnected(page);
-  await importSample(collector, 'a1');
+  await importSample(monitor, 'a1');
   await page.clock.install();
   await open();
   await button(page, 'Allow').click({ trial: true });
   await page.evaluate('globalThis.isFirstLoad = true');
-  // The first sign-in after the restart has a nonce that the collector does not know. The browser
+  // The first sign-in after the restart has a nonce that the monitor does not know. The browser
   // must keep its key.
   await page.route('**/nonces', (route) => route.fulfill({ json: { nonce: 'old' } }), {
     times: 1,
   });
-  await collector.restart(async () => {
+  await monitor.restart(async () => {
     await page.getByText('Reconnecting…').waitFor();
     expect(await button(page, 'Allow').isDisabled()).toBe(true);
     await page.clock.fastForward(60_000);
   });
-  await collector.send('later', 'run.started', { prompt: 'After the break' });
+  await monitor.send('later', 'run.started', { prompt: 'After the break' });
   const row = link(page, /^After the break/);
   await expect
     .poll(() => page.clock.fastForward(10_000).then(() => row.count()), {

@@ -8,8 +8,8 @@ import { expect } from 'vitest';
 
 import { createSampleWork, withoutText } from '../../scripts/sample-work.mjs';
 import { accessibilityIssues } from '../browser/support/accessibility.js';
-import type { TestCollector } from '../browser/support/collector.js';
 import { it } from '../browser/support/fixtures.js';
+import type { TestMonitor } from '../browser/support/monitor.js';
 import {
   button,
   choose,
@@ -82,12 +82,12 @@ const LONG = Array.from({ length: 4 }, (_, turn): Step[] => [
 
 /** Imports a session, and returns its path in the page. */
 async function importSteps(
-  collector: TestCollector,
+  monitor: TestMonitor,
   name: string,
   steps: readonly Step[],
 ): Promise<string> {
-  await collector.import(toEvents(name, steps));
-  return `/s/${await collector.idOf(name)}`;
+  await monitor.import(toEvents(name, steps));
+  return `/s/${await monitor.idOf(name)}`;
 }
 
 const thread = (page: Page) => role(page, 'region', 'Conversation');
@@ -97,12 +97,12 @@ const expectVisible = (page: Page, text: string): Promise<void> =>
   expect.poll(() => findTop(page, text)).toSatisfy((top: number) => top > 90 && top < 900);
 
 it('the conversation shows hostile and huge texts as text, in pages, and is accessible', async ({
-  collector,
+  monitor,
   open,
   page,
   problems,
 }) => {
-  const hostile = await importSteps(collector, 'hostile', HOSTILE);
+  const hostile = await importSteps(monitor, 'hostile', HOSTILE);
   await open(hostile);
   await thread(page).getByText('"</style><script>alert(1)</script>"', { exact: true }).waitFor();
   expect(await thread(page).locator('img, a[href*=":"], script, b').count()).toBe(0);
@@ -123,12 +123,12 @@ it('the conversation shows hostile and huge texts as text, in pages, and is acce
 });
 
 it('Changes shows every file in one scroll, folds a long diff, and names a binary file', async ({
-  collector,
+  monitor,
   open,
   page,
   problems,
 }) => {
-  const hostile = await importSteps(collector, 'hostile', HOSTILE);
+  const hostile = await importSteps(monitor, 'hostile', HOSTILE);
   await open(`${hostile}?tab=changes`);
   const file = (name: string) => role(page, 'region', name);
   await file('logo.png')
@@ -148,11 +148,11 @@ it('Changes shows every file in one scroll, folds a long diff, and names a binar
 });
 
 it('the saved HTML file has the whole session, and loads and runs nothing', async ({
-  collector,
+  monitor,
   open,
   page,
 }) => {
-  const hostile = await importSteps(collector, 'hostile', HOSTILE);
+  const hostile = await importSteps(monitor, 'hostile', HOSTILE);
   await open(hostile);
   const saved = page.waitForEvent('download');
   await choose(page, 'Export as HTML');
@@ -166,15 +166,15 @@ it('the saved HTML file has the whole session, and loads and runs nothing', asyn
 });
 
 it('the conversation opens at its end, follows, and keeps its place when other items load', async ({
-  collector,
+  monitor,
   open,
   page,
 }) => {
-  const long = await importSteps(collector, 'long', LONG);
+  const long = await importSteps(monitor, 'long', LONG);
   await open(long);
   await expectVisible(page, 'Remark 4.100');
   const steps = [...LONG, say('Followed'), say('Not followed')];
-  await collector.import(toEvents('long', steps.slice(0, -1), LONG.length));
+  await monitor.import(toEvents('long', steps.slice(0, -1), LONG.length));
   await expectVisible(page, 'Followed');
 
   // The page has no time to load anything between these two statements.
@@ -185,13 +185,13 @@ it('the conversation opens at its end, follows, and keeps its place when other i
       [text.textContent, text.getBoundingClientRect().top];
     }`);
   await expect.poll(() => thread(page).locator('p').first().textContent()).not.toBe(first);
-  await collector.import(toEvents('long', steps, LONG.length + 1));
+  await monitor.import(toEvents('long', steps, LONG.length + 1));
   await button(page, '1 new').waitFor();
   expect(await findTop(page, first)).toBeCloseTo(top, 0);
 });
 
-it('selecting text stops the conversation from following', async ({ collector, open, page }) => {
-  await open(await importSteps(collector, 'long', LONG));
+it('selecting text stops the conversation from following', async ({ monitor, open, page }) => {
+  await open(await importSteps(monitor, 'long', LONG));
   await expectVisible(page, 'Remark 4.100');
   await thread(page).getByText('Remark 4.100').selectText();
   // The last scroll to the end can be reported after the selection.
@@ -201,16 +201,16 @@ it('selecting text stops the conversation from following', async ({ collector, o
       if (element.scrollTop > 0) element.dispatchEvent(new Event('scroll'));
     }
   });
-  await collector.import(toEvents('long', [...LONG, say('Later')], LONG.length));
+  await monitor.import(toEvents('long', [...LONG, say('Later')], LONG.length));
   await button(page, '1 new').waitFor();
 });
 
 it('a prompt, a search and the keys lead to their places in a long conversation', async ({
-  collector,
+  monitor,
   open,
   page,
 }) => {
-  const long = await importSteps(collector, 'long', LONG);
+  const long = await importSteps(monitor, 'long', LONG);
   await open(long);
   await link(page, /Task 1/).click();
   await expectVisible(page, 'Remark 1.1');
@@ -225,14 +225,14 @@ it('a prompt, a search and the keys lead to their places in a long conversation'
 });
 
 it('a long run of steps folds, opens on request, and is opened by a link into it', async ({
-  collector,
+  monitor,
   open,
   page,
 }) => {
   const commands = Array.from({ length: 400 }, (_, index) =>
     call('Bash', { command: `echo ${index + 1}` }),
   );
-  const path = await importSteps(collector, 'busy', [
+  const path = await importSteps(monitor, 'busy', [
     ['run.started', { prompt: 'Count' }],
     ...commands.flat(),
     say('Counted'),
@@ -248,12 +248,12 @@ it('a long run of steps folds, opens on request, and is opened by a link into it
   await expectVisible(page, 'echo 200');
 });
 
-it('a step pages through all of its calls', async ({ collector, open, page }) => {
+it('a step pages through all of its calls', async ({ monitor, open, page }) => {
   const total = 30 + MAX_PAGE_ROWS + 1;
   const reads = Array.from({ length: total }, (_, index) =>
     call('Read', { file_path: `/f${index + 1}` }),
   );
-  await open(await importSteps(collector, 'reader', [['run.started', {}], ...reads.flat()]));
+  await open(await importSteps(monitor, 'reader', [['run.started', {}], ...reads.flat()]));
   await button(page, /^Read/).click();
   await button(page, `Show ${MAX_PAGE_ROWS} more tool calls`).click();
   await button(page, 'Show 1 more tool call').click();
@@ -263,13 +263,13 @@ it('a step pages through all of its calls', async ({ collector, open, page }) =>
 });
 
 it('a link to a call in a tab that no longer exists leads to it, whatever its payload', async ({
-  collector,
+  monitor,
   open,
   page,
   problems,
 }) => {
   const tool = { name: 'constructor', call_id: 'c' };
-  const path = await importSteps(collector, 'odd', [
+  const path = await importSteps(monitor, 'odd', [
     ['run.started', { prompt: 'Be odd' }],
     [
       'tool.requested',
@@ -283,20 +283,20 @@ it('a link to a call in a tab that no longer exists leads to it, whatever its pa
   expect(problems).toEqual([]);
 });
 
-it('a session says how many of its Events are missing', async ({ collector, open, page }) => {
-  await collector.send('gappy', 'run.started');
-  await collector.send('gappy', 'run.finished', {}, { seq: 4 });
-  await open(`/s/${await collector.idOf('gappy')}`);
+it('a session says how many of its Events are missing', async ({ monitor, open, page }) => {
+  await monitor.send('gappy', 'run.started');
+  await monitor.send('gappy', 'run.finished', {}, { seq: 4 });
+  await open(`/s/${await monitor.idOf('gappy')}`);
   await page.getByText('This session is missing 3 Events').waitFor();
 });
 
 it('a session without text shows its turns and calls, and leads to the setting', async ({
-  collector,
+  monitor,
   open,
   page,
 }) => {
-  await collector.import(withoutText(createSampleWork(), 'a1'));
-  await open(`/s/${await collector.idOf('bare-a1')}`);
+  await monitor.import(withoutText(createSampleWork(), 'a1'));
+  await open(`/s/${await monitor.idOf('bare-a1')}`);
   await role(page, 'heading', 'Prompt 5').waitFor();
   await button(page, /Bash.*Failed.*\ds/)
     .last()
@@ -305,7 +305,7 @@ it('a session without text shows its turns and calls, and leads to the setting',
   await link(page, 'Open Privacy settings').click();
   await role(page, 'radio', 'Save conversations').waitFor();
 
-  await collector.import(withoutText(createSampleWork(), 'd4'));
-  await open(`/s/${await collector.idOf('bare-d4')}?tab=changes`);
+  await monitor.import(withoutText(createSampleWork(), 'd4'));
+  await open(`/s/${await monitor.idOf('bare-d4')}?tab=changes`);
   await role(page, 'heading', 'This session has no saved text').waitFor();
 });

@@ -11,29 +11,29 @@ import { button, heading, link, role } from '../browser/support/page.js';
 skipUnless(hasChromium, NO_CHROMIUM);
 
 it("a program's message is hidden until the browser is paired, and the demo is offered", async ({
-  collector,
+  monitor,
   open,
   page,
 }) => {
-  await collector.send('first', 'progress.status', { message: 'Hi there' }, { agent: 'script' });
-  const path = `/s/${await collector.idOf('first')}`;
-  await page.goto(collector.url + path);
+  await monitor.send('first', 'progress.status', { message: 'Hi there' }, { agent: 'script' });
+  const path = `/s/${await monitor.idOf('first')}`;
+  await page.goto(monitor.url + path);
   await page.getByText('hidden until you pair this browser').waitFor();
   expect(await page.getByText('Hi there').count()).toBe(0);
   await link(page, 'Try the demo').click();
-  await page.waitForURL(`${collector.url}/demo/`);
+  await page.waitForURL(`${monitor.url}/demo/`);
 
   await open(path);
   await button(page, /message: Hi there/).waitFor();
 });
 
 it('a filter is checked as it is typed, applies only if it is valid, and is copied safely', async ({
-  collector,
+  monitor,
   open,
   page,
 }) => {
-  await collector.send('first', 'run.started');
-  await collector.send('first', 'run.finished');
+  await monitor.send('first', 'run.started');
+  await monitor.send('first', 'run.finished');
   await open('/inspect');
   const rows = () => role(page, 'list', 'Events').getByRole('button').count();
   await button(page, /run\.finished/).waitFor();
@@ -52,7 +52,7 @@ it('a filter is checked as it is typed, applies only if it is valid, and is copi
   await button(page, 'Copy aep tail').click();
   await button(page, 'Copied').waitFor();
   expect(await page.evaluate('navigator.clipboard.readText()')).toContain(
-    String.raw` tail ${collector.url}/ --filter '{"subject":"it\u0027s"}'`,
+    String.raw` tail ${monitor.url}/ --filter '{"subject":"it\u0027s"}'`,
   );
   await button(page, 'Clear filter').click();
   await expect.poll(rows).toBe(2);
@@ -60,34 +60,34 @@ it('a filter is checked as it is typed, applies only if it is valid, and is copi
 });
 
 it('a hole in the sequence is a line of its own, until the late Events arrive', async ({
-  collector,
+  monitor,
   open,
   page,
 }) => {
-  await collector.send('first', 'run.started');
+  await monitor.send('first', 'run.started');
   await open('/inspect');
   await button(page, /run\.started/).waitFor();
-  await collector.send('first', 'run.finished', {}, { seq: 4 });
+  await monitor.send('first', 'run.finished', {}, { seq: 4 });
   await page.getByText('Missing seq 1 to 3 of session first').waitFor();
-  await collector.send('first', 'progress.status', {}, { seq: 1 });
+  await monitor.send('first', 'progress.status', {}, { seq: 1 });
   await page.getByText('Missing seq 2 to 3 of session first').waitFor();
 });
 
 it('new Events arrive through the shared stream, even without a session, unless the view is paused', async ({
-  collector,
+  monitor,
   open,
   page,
 }) => {
-  await collector.send('first', 'run.started');
+  await monitor.send('first', 'run.started');
   await open('/inspect');
   await button(page, /run\.started/).waitFor();
-  await collector.import([
+  await monitor.import([
     buildEvent({ type: 'agent.heartbeat', session: undefined, seq: undefined }),
   ]);
   await button(page, /agent\.heartbeat/).waitFor();
 
   await button(page, 'Pause').click();
-  await collector.send('first', 'attention.requested', { kind: 'permission' });
+  await monitor.send('first', 'attention.requested', { kind: 'permission' });
   await link(page, /^Now 1/).waitFor();
   expect(await button(page, /attention\.requested/).count()).toBe(0);
   await button(page, 'Resume').click();
@@ -95,25 +95,25 @@ it('new Events arrive through the shared stream, even without a session, unless 
 });
 
 it("a program's turn without a conversation opens on its own Events, whatever its session is called", async ({
-  collector,
+  monitor,
   open,
   page,
 }) => {
-  await collector.send('a*', 'run.started', {}, { capture: 'metadata' });
-  await collector.send('a*', 'progress.status', { message: 'Mine' });
-  await collector.send('b', 'progress.status', { message: 'Theirs' });
-  await open(`/s/${await collector.idOf('a*')}`);
+  await monitor.send('a*', 'run.started', {}, { capture: 'metadata' });
+  await monitor.send('a*', 'progress.status', { message: 'Mine' });
+  await monitor.send('b', 'progress.status', { message: 'Theirs' });
+  await open(`/s/${await monitor.idOf('a*')}`);
   await button(page, /message: Mine/).waitFor();
   expect(await page.getByText('Theirs').count()).toBe(0);
 });
 
 it('a mistake leads from the welcome screen to its rule, and the view says who is connected', async ({
-  collector,
+  monitor,
   open,
   page,
 }) => {
   await open('/welcome');
-  const socket = new WebSocket(`${collector.url.replace('http', 'ws')}/socket`);
+  const socket = new WebSocket(`${monitor.url.replace('http', 'ws')}/socket`);
   onTestFinished(() => socket.close());
   await once(socket, 'open');
   const capabilities = { control: { accepts: ['control.cancel'] } };
@@ -137,11 +137,11 @@ it('a mistake leads from the welcome screen to its rule, and the view says who i
 });
 
 it('an agent that lists a command that does not exist is told the real ones', async ({
-  collector,
+  monitor,
   open,
   page,
 }) => {
-  const socket = new WebSocket(`${collector.url.replace('http', 'ws')}/socket`);
+  const socket = new WebSocket(`${monitor.url.replace('http', 'ws')}/socket`);
   onTestFinished(() => socket.close());
   await once(socket, 'open');
   const hello = { type: 'hello', versions: ['0.1'], role: 'emitter', identity: { agent: 'bot' } };
@@ -152,13 +152,13 @@ it('an agent that lists a command that does not exist is told the real ones', as
 });
 
 it("a session links to its own Events, which are checked as a whole, unlike a filter's", async ({
-  collector,
+  monitor,
   open,
   page,
 }) => {
-  await collector.send('first', 'attention.requested', { kind: 'permission', prompt: 'Pay it?' });
-  await collector.send('first', 'session.ended', { reason: 'normal' });
-  await open(`/s/${await collector.idOf('first')}`);
+  await monitor.send('first', 'attention.requested', { kind: 'permission', prompt: 'Pay it?' });
+  await monitor.send('first', 'session.ended', { reason: 'normal' });
+  await open(`/s/${await monitor.idOf('first')}`);
   await button(page, 'More actions').click();
   await role(page, 'menuitem', 'View Events').click();
   await page.getByText('was never closed').waitFor();

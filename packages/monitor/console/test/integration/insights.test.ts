@@ -14,11 +14,11 @@ it('without a history, Insights says so', async ({ open, page }) => {
 });
 
 it('a recurring failure names its cause, and leads to its calls and their sessions', async ({
-  collector,
+  monitor,
   open,
   page,
 }) => {
-  await collector.import(createSampleWork());
+  await monitor.import(createSampleWork());
   await open('/insights');
   const row = role(role(page, 'table', 'Recurring failures'), 'row', /ECONNREFUSED/);
   await row.waitFor();
@@ -38,8 +38,8 @@ it('a recurring failure names its cause, and leads to its calls and their sessio
   await page.getByText('npm run e2e failed').waitFor();
 });
 
-it('a table shows its rows beyond the first five on request', async ({ collector, open, page }) => {
-  await collector.import(createSampleWork());
+it('a table shows its rows beyond the first five on request', async ({ monitor, open, page }) => {
+  await monitor.import(createSampleWork());
   await open('/insights');
   const section = role(page, 'region', 'Cost');
   const others = link(section, /\d others?/);
@@ -51,12 +51,8 @@ it('a table shows its rows beyond the first five on request', async ({ collector
   await others.waitFor();
 });
 
-it('the keyboard reads a bar of the chart, and opens its day', async ({
-  collector,
-  open,
-  page,
-}) => {
-  await collector.import(createSampleWork());
+it('the keyboard reads a bar of the chart, and opens its day', async ({ monitor, open, page }) => {
+  await monitor.import(createSampleWork());
   await open('/insights?period=7');
   const chart = role(page, 'slider', 'Cost by day');
   await chart.focus();
@@ -68,21 +64,21 @@ it('the keyboard reads a bar of the chart, and opens its day', async ({
   await role(page, 'list', 'Sessions').getByRole('link').first().waitFor();
 });
 
-it('the chart of a cost of two cents repeats no label', async ({ collector, open, page }) => {
+it('the chart of a cost of two cents repeats no label', async ({ monitor, open, page }) => {
   const usage = createSampleWork().findLast(({ type }) => type === 'x.claude-code.run.usage');
   const models = [{ model: 'claude-opus-4-5', requests: 1, input: 0, output: 700 }];
-  await collector.import([{ ...usage!, data: { models } }]);
+  await monitor.import([{ ...usage!, data: { models } }]);
   await open('/insights');
   const labels = role(page, 'slider', 'Cost by day').getByText(/^\$/);
   await expect.poll(() => labels.allTextContents()).toEqual(['$0', '$0.01', '$0.02']);
 });
 
 it('a view-only browser gets cost by model, and learns what pairing would add', async ({
-  collector,
+  monitor,
   page,
 }) => {
-  await collector.import(createSampleWork());
-  await page.goto(`${collector.url}/insights`);
+  await monitor.import(createSampleWork());
+  await page.goto(`${monitor.url}/insights`);
   await role(page, 'table', 'Cost by model').waitFor();
   await page.getByText(/^To see recurring failures/).waitFor();
   expect(await page.getByRole('main').innerText()).not.toMatch(/payments-api|ECONNREFUSED/);

@@ -6,8 +6,8 @@ import type { Page } from 'playwright-core';
 import { expect } from 'vitest';
 
 import { accessibilityIssues } from '../browser/support/accessibility.js';
-import type { TestCollector } from '../browser/support/collector.js';
 import { it } from '../browser/support/fixtures.js';
+import type { TestMonitor } from '../browser/support/monitor.js';
 import { button, press } from '../browser/support/page.js';
 
 skipUnless(hasChromium, NO_CHROMIUM);
@@ -19,19 +19,19 @@ async function standIn(page: Page, sessionIds: readonly number[]): Promise<void>
   );
 }
 
-async function work(collector: TestCollector, session: string, reason: string): Promise<number> {
+async function work(monitor: TestMonitor, session: string, reason: string): Promise<number> {
   const send = (type: string, data: object) =>
-    collector.send(session, type, data, { agent: 'claude-code' });
+    monitor.send(session, type, data, { agent: 'claude-code' });
   await send('session.started', { cwd: '/code/shop' });
   await send('run.started', { prompt: 'Make the order list work offline' });
   await send('run.failed', { reason });
   if (reason === 'crashed') await send('session.ended', {});
-  return collector.idOf(session);
+  return monitor.idOf(session);
 }
 
-it('both dialogs are accessible, and give the focus back', async ({ collector, open, page }) => {
-  const limited = await work(collector, 'limited', 'usage_limit');
-  const crashed = await work(collector, 'crashed', 'crashed');
+it('both dialogs are accessible, and give the focus back', async ({ monitor, open, page }) => {
+  const limited = await work(monitor, 'limited', 'usage_limit');
+  const crashed = await work(monitor, 'crashed', 'crashed');
   await standIn(page, [crashed]);
   await open();
   for (const [opener, command] of [
@@ -45,8 +45,8 @@ it('both dialogs are accessible, and give the focus back', async ({ collector, o
   }
 });
 
-it('leaves the focus where it moved after a dialog closed', async ({ collector, open, page }) => {
-  await standIn(page, [await work(collector, 'crashed', 'crashed')]);
+it('leaves the focus where it moved after a dialog closed', async ({ monitor, open, page }) => {
+  await standIn(page, [await work(monitor, 'crashed', 'crashed')]);
   await open();
   await button(page, 'Show…').press('Enter');
   await button(page, 'Copy').waitFor();

@@ -12,21 +12,19 @@ skipUnless(hasChromium, NO_CHROMIUM);
 const titles = (page: Page, group: string) => () =>
   role(page, 'region', group).getByRole('link').allTextContents();
 
-it('the frame appears before the collector answers', async ({ collector, page }) => {
-  await collector.send('first', 'run.started');
+it('the frame appears before the monitor answers', async ({ monitor, page }) => {
+  await monitor.send('first', 'run.started');
   const answer = Promise.withResolvers<undefined>();
   await page.route('**/api/**', (route) => answer.promise.then(() => route.continue()));
-  await page.goto(collector.url);
+  await page.goto(monitor.url);
   await heading(page, 'Now').waitFor();
   await role(page, 'progressbar', 'Loading').waitFor();
   answer.resolve(undefined);
   await heading(page, 'Working 1').waitFor();
 });
 
-it('the collector serves the licence of each library and font in the page', async ({
-  collector,
-}) => {
-  const read = async (file: string) => (await fetch(`${collector.url}/assets/${file}`)).text();
+it('the monitor serves the licence of each library and font in the page', async ({ monitor }) => {
+  const read = async (file: string) => (await fetch(`${monitor.url}/assets/${file}`)).text();
   const sections = (await read('licenses.txt')).split('\n## ');
   for (const name of ['preact', '@preact/signals', 'idb-keyval', 'lucide-static']) {
     expect(
@@ -37,12 +35,12 @@ it('the collector serves the licence of each library and font in the page', asyn
   expect(await read('OFL.txt')).toMatch(/Geist-Italic[^]*GeistMono/);
 });
 
-it('the page says why the collector cannot list sessions yet, and shows them as soon as it can', async ({
-  collector,
+it('the page says why the monitor cannot list sessions yet, and shows them as soon as it can', async ({
+  monitor,
   open,
   page,
 }) => {
-  await collector.send('first', 'run.started', { prompt: 'Say hello' });
+  await monitor.send('first', 'run.started', { prompt: 'Say hello' });
   const json = { error: 'catching-up', detail: 'the history is being upgraded' };
   await page.route('**/api/sessions?*', (route) => route.fulfill({ status: 503, json }));
   await open();
@@ -51,13 +49,13 @@ it('the page says why the collector cannot list sessions yet, and shows them as 
   await link(page, 'Say hello').waitFor();
 });
 
-it('an idle notice is not a request', async ({ collector, open, page }) => {
-  await collector.hook('idle', 'SessionStart', { source: 'startup' });
-  await collector.hook('idle', 'Notification', {
+it('an idle notice is not a request', async ({ monitor, open, page }) => {
+  await monitor.hook('idle', 'SessionStart', { source: 'startup' });
+  await monitor.hook('idle', 'Notification', {
     notification_type: 'idle_prompt',
     message: 'Claude is waiting for your input',
   });
-  await collector.idOf('idle');
+  await monitor.idOf('idle');
   await open();
   await role(page, 'region', 'Your turn').getByText('Waiting for the first prompt').waitFor();
   expect([await page.title(), await page.getByRole('article').count()]).toEqual([
@@ -67,16 +65,16 @@ it('an idle notice is not a request', async ({ collector, open, page }) => {
 });
 
 it('hostile text in a row stays text, and keeps the size of the row', async ({
-  collector,
+  monitor,
   open,
   page,
   problems,
 }) => {
-  await collector.send('first', 'run.started', { prompt: 'Say hello' });
-  await collector.send('hostile', 'run.started', {
+  await monitor.send('first', 'run.started', { prompt: 'Say hello' });
+  await monitor.send('hostile', 'run.started', {
     prompt: `<img src=x onerror=alert(1)> ${'x'.repeat(1_000_000)}`,
   });
-  await collector.send('hostile', 'tool.requested', {
+  await monitor.send('hostile', 'tool.requested', {
     tool: { name: 'Bash' },
     args_redacted: { command: 'cat \u202etxt.exe' },
   });
@@ -90,11 +88,11 @@ it('hostile text in a row stays text, and keeps the size of the row', async ({
 });
 
 it('a request is its row, opened, with the outcome so far and what led up to it', async ({
-  collector,
+  monitor,
   open,
   page,
 }) => {
-  await importSample(collector, 'cart');
+  await importSample(monitor, 'cart');
   await open();
   const card = role(page, 'article', 'Fix cart totals that are off by a cent');
   await card.getByText('I’ll push the branch first.').waitFor();
@@ -103,16 +101,16 @@ it('a request is its row, opened, with the outcome so far and what led up to it'
 });
 
 it('a failure stays after its session has ended, until it is opened or dismissed', async ({
-  collector,
+  monitor,
   open,
   page,
 }) => {
   for (const name of ['Opened', 'Dismissed']) {
-    await collector.send(name, 'run.started', { prompt: name });
-    await collector.send(name, 'run.failed', { error: { message: 'No **luck**' } });
-    await collector.send(name, 'session.ended');
+    await monitor.send(name, 'run.started', { prompt: name });
+    await monitor.send(name, 'run.failed', { error: { message: 'No **luck**' } });
+    await monitor.send(name, 'session.ended');
   }
-  await collector.idOf('Dismissed');
+  await monitor.idOf('Dismissed');
   await open();
   const row = page.getByRole('listitem').filter({ hasText: 'Dismissed' });
   await row.getByText('Failed · No luck').waitFor();
@@ -125,23 +123,23 @@ it('a failure stays after its session has ended, until it is opened or dismissed
   await heading(page, 'All clear').waitFor();
 });
 
-it('a crash names the command that was running', async ({ collector, open, page }) => {
-  await collector.send('gone', 'run.started', { prompt: 'Backfill' });
-  await collector.send('gone', 'tool.requested', {
+it('a crash names the command that was running', async ({ monitor, open, page }) => {
+  await monitor.send('gone', 'run.started', { prompt: 'Backfill' });
+  await monitor.send('gone', 'tool.requested', {
     tool: { name: 'Bash', call_id: 'a' },
     args_redacted: { command: 'python backfill.py' },
   });
-  await collector.send('gone', 'run.failed', { reason: 'crashed' });
+  await monitor.send('gone', 'run.failed', { reason: 'crashed' });
   await open();
   await role(page, 'region', 'Your turn').getByText('Crashed during python backfill.py').waitFor();
 });
 
-it('rows keep their places while the pointer is on them', async ({ collector, open, page }) => {
-  await collector.send('one', 'run.started', { prompt: 'One' });
-  await collector.send('two', 'run.started', { prompt: 'Two' });
+it('rows keep their places while the pointer is on them', async ({ monitor, open, page }) => {
+  await monitor.send('one', 'run.started', { prompt: 'One' });
+  await monitor.send('two', 'run.started', { prompt: 'Two' });
   await open();
   await link(page, 'Two').hover();
-  await collector.send('one', 'run.finished', { summary: 'Finished' });
+  await monitor.send('one', 'run.finished', { summary: 'Finished' });
   await page.getByText('Done · Finished').waitFor();
   expect(await titles(page, 'Working')()).toEqual(['One', 'Two']);
 
@@ -151,15 +149,15 @@ it('rows keep their places while the pointer is on them', async ({ collector, op
 });
 
 it('a list is one tab stop, and the keys lead into a session and back', async ({
-  collector,
+  monitor,
   open,
   page,
 }) => {
   for (const prompt of ['One', 'Two', 'Three']) {
-    await collector.send(prompt, 'run.started', { prompt }, { agent: 'other' });
+    await monitor.send(prompt, 'run.started', { prompt }, { agent: 'other' });
   }
-  await collector.send('done', 'run.started', { prompt: 'Finished' }, { agent: 'other' });
-  await collector.send('done', 'run.cancelled', {}, { agent: 'other' });
+  await monitor.send('done', 'run.started', { prompt: 'Finished' }, { agent: 'other' });
+  await monitor.send('done', 'run.cancelled', {}, { agent: 'other' });
   await open();
   await link(page, 'Finished').waitFor();
   await press(page, 'j', link(page, 'Finished'));
@@ -172,7 +170,7 @@ it('a list is one tab stop, and the keys lead into a session and back', async ({
   await heading(page, 'Now').waitFor();
 });
 
-it('limits are in the sidebar, and in the header on a phone', async ({ collector, open, page }) => {
+it('limits are in the sidebar, and in the header on a phone', async ({ monitor, open, page }) => {
   const now = Date.now();
   const toLimits = (agent: string, usedPercent: number) => ({
     agent,
@@ -182,7 +180,7 @@ it('limits are in the sidebar, and in the header on a phone', async ({ collector
   });
   const json = { now, agents: [toLimits('Slow', 22), toLimits('Fast', 82)], sessions: [] };
   await page.route('**/api/limits', (route) => route.fulfill({ json }));
-  await collector.send('first', 'run.started');
+  await monitor.send('first', 'run.started');
   await open();
   const limits = role(page, 'region', 'Usage limits');
   expect(await limits.innerText()).toMatch(
@@ -195,12 +193,12 @@ it('limits are in the sidebar, and in the header on a phone', async ({ collector
 });
 
 it('the palette opens a session by its title, and lists a request without answering it', async ({
-  collector,
+  monitor,
   open,
   page,
 }) => {
-  await importSample(collector, 'b2');
-  await importSample(collector, 'cart');
+  await importSample(monitor, 'b2');
+  await importSample(monitor, 'cart');
   await open('/insights');
   await link(page, /^Now 1/).waitFor();
   await page.keyboard.press('Control+k');
@@ -212,8 +210,8 @@ it('the palette opens a session by its title, and lists a request without answer
   await link(page, /^Now 1/).waitFor();
 });
 
-it('single keys can be turned off', async ({ collector, open, page }) => {
-  await collector.send('first', 'run.started', { prompt: 'Say hello' });
+it('single keys can be turned off', async ({ monitor, open, page }) => {
+  await monitor.send('first', 'run.started', { prompt: 'Say hello' });
   await open();
   await link(page, 'Say hello').waitFor();
   await page.keyboard.press('2');

@@ -14,30 +14,30 @@ async function find(page: Page, text: string): Promise<void> {
 }
 
 it('the empty palette lists what needs you, and opens a request without answering it', async ({
-  collector,
+  monitor,
   open,
   page,
 }) => {
-  await collector.send('asks', 'run.started', { prompt: 'Ship it' });
-  await collector.send('asks', 'attention.requested', { kind: 'permission', prompt: 'Push?' });
-  await collector.send('works', 'run.started', { prompt: 'Tidy up' });
+  await monitor.send('asks', 'run.started', { prompt: 'Ship it' });
+  await monitor.send('asks', 'attention.requested', { kind: 'permission', prompt: 'Push?' });
+  await monitor.send('works', 'run.started', { prompt: 'Tidy up' });
   await open('/insights');
   await link(page, /^Now 1/).waitFor();
   await find(page, '');
   await role(page, 'group', 'Recent sessions').getByText('Tidy up').waitFor();
   await page.keyboard.press('Enter');
   await pageTitle(page, 'Ship it').waitFor();
-  expect((await collector.api.call('GET /api/requests')).requests).toHaveLength(1);
+  expect((await monitor.api.call('GET /api/requests')).requests).toHaveLength(1);
 });
 
 it('Enter waits for the best match, and the palette also finds settings and numbers', async ({
-  collector,
+  monitor,
   open,
   page,
 }) => {
   const time = new Date(1e12).toISOString();
-  await collector.send('old', 'run.started', { prompt: 'Zebra penny bug' }, { time });
-  for (let index = 0; index < 10; index += 1) await collector.send(`s${index}`, 'run.started');
+  await monitor.send('old', 'run.started', { prompt: 'Zebra penny bug' }, { time });
+  for (let index = 0; index < 10; index += 1) await monitor.send(`s${index}`, 'run.started');
   await open('/insights');
   await heading(page, 'Insights').waitFor();
 
@@ -54,18 +54,18 @@ it('Enter waits for the best match, and the palette also finds settings and numb
   await page.locator('.setting:focus').getByText('Keep sessions for').waitFor();
   await press(page, 'Tab', page.getByLabel('Keep sessions for'));
 
-  await find(page, `#${await collector.idOf('old')}`);
+  await find(page, `#${await monitor.idOf('old')}`);
   await role(page, 'option', /Zebra penny bug/).waitFor();
   await page.keyboard.press('Control+k');
   await page.getByRole('dialog').waitFor({ state: 'detached' });
 });
 
 it('single keys switch views until they are turned off, and the palette still works then', async ({
-  collector,
+  monitor,
   open,
   page,
 }) => {
-  await collector.send('first', 'run.started', { prompt: 'Say hello' });
+  await monitor.send('first', 'run.started', { prompt: 'Say hello' });
   await open('/');
   await link(page, 'Say hello').waitFor();
   await page.keyboard.press('3');

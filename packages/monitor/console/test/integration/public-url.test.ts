@@ -1,4 +1,4 @@
-// A collector below the path /aep/ of a real nginx. All other paths of that host belong to another
+// A monitor below the path /aep/ of a real nginx. All other paths of that host belong to another
 // application, which must get no request.
 import { readFile } from 'node:fs/promises';
 
@@ -8,8 +8,8 @@ import { hasChromium, NO_CHROMIUM } from '@aepkit/testkit/browser';
 import { skipUnless } from '@aepkit/testkit/system';
 import { expect, onTestFinished } from 'vitest';
 
-import { TestCollector } from '../browser/support/collector.js';
 import { it } from '../browser/support/fixtures.js';
+import { TestMonitor } from '../browser/support/monitor.js';
 
 needsNginx();
 skipUnless(hasChromium, NO_CHROMIUM);
@@ -25,7 +25,7 @@ it('page, notifications and discovery stay below the path of public-url (needs n
     buttons: { url: string; body: string }[];
   }>();
   onTestFinished(() => webhook.close());
-  await using collector = await TestCollector.start(home, {
+  await using monitor = await TestMonitor.start(home, {
     capture: 'redacted',
     'public-url': [root],
     'notify-webhook': webhook.url,
@@ -37,20 +37,20 @@ it('page, notifications and discovery stay below the path of public-url (needs n
   await startNginx(
     home.path,
     port,
-    `location /aep/ { proxy_buffering off; proxy_pass ${collector.url}/; }
+    `location /aep/ { proxy_buffering off; proxy_pass ${monitor.url}/; }
     location / { access_log other.log; return 404; }`,
   );
 
   for (const path of ['/.well-known/aep', '/events']) {
     expect((await discover(root + path)).endpoints.stream).toBe(`${root}/stream`);
-    expect((await discover(collector.url + path)).endpoints.events).toBe(`${collector.url}/events`);
+    expect((await discover(monitor.url + path)).endpoints.events).toBe(`${monitor.url}/events`);
   }
 
   const callHook = (call: object) =>
     fetch(`${root}/hooks/claude-code`, {
       method: 'POST',
       headers: {
-        ...collector.owner,
+        ...monitor.owner,
         'content-type': 'application/json',
         'aep-hold': '100000',
       },
@@ -69,7 +69,7 @@ it('page, notifications and discovery stay below the path of public-url (needs n
     );
     expect(links.filter((link) => !link.startsWith(`${root}/`))).toEqual([]);
   };
-  await page.goto(await collector.signInAddress({ url: root }));
+  await page.goto(await monitor.signInAddress({ url: root }));
   await page.getByText('make deploy').first().waitFor();
   await expectLinksBelowRoot();
 

@@ -45,20 +45,20 @@ const clickWhenShown = (page: Page, text: string, name: string): Promise<unknown
 const result = (page: Page, text: string) =>
   page.getByRole('article').getByText(new RegExp(`^${text}( ·)?$`));
 
-it.beforeEach(async ({ collector, open, page }) => {
-  await collector.send('first', 'run.started', { prompt: 'Say hello' });
-  await collector.idOf('first');
+it.beforeEach(async ({ monitor, open, page }) => {
+  await monitor.send('first', 'run.started', { prompt: 'Say hello' });
+  await monitor.idOf('first');
   await open();
   await heading(page, 'Working 1').waitFor();
 });
 
 it('a click on a card that has just arrived sends nothing, and a later one lets the agent continue', async ({
-  collector,
+  monitor,
   page,
 }) => {
   const sent = recordDecisions(page);
   await clickWhenShown(page, 'rm -r build', 'Deny');
-  const agent = collector.ask('ask', 'rm -r build');
+  const agent = monitor.ask('ask', 'rm -r build');
   await page.getByText('You can also answer in the terminal').waitFor();
   await button(page, 'Allow').click();
   await result(page, 'Allowed').waitFor();
@@ -67,15 +67,15 @@ it('a click on a card that has just arrived sends nothing, and a later one lets 
 });
 
 it('an answer shows as sent, as not confirmed after 30 seconds, and as allowed when the command has run', async ({
-  collector,
+  monitor,
   page,
 }) => {
   const use = { prompt_id: 'p', tool_name: 'Bash', tool_input: { command: 'make slow' } };
-  const agent = collector.hook('slow', 'PermissionRequest', { ...use, cwd: '/' });
+  const agent = monitor.hook('slow', 'PermissionRequest', { ...use, cwd: '/' });
   await button(page, 'Allow').click();
   await agent;
   await result(page, 'Sending…').waitFor();
-  // An update from the collector corrects the page's clock, and so undoes a jump.
+  // An update from the monitor corrects the page's clock, and so undoes a jump.
   const seeOrJump = async (): Promise<boolean> => {
     if (await result(page, 'Not confirmed').isVisible()) return true;
     await page.evaluate('{ const { now } = Date; Date.now = () => now() + 30_000; }');
@@ -83,15 +83,15 @@ it('an answer shows as sent, as not confirmed after 30 seconds, and as allowed w
   };
   await expect.poll(seeOrJump, { interval: 1500, timeout: 30_000 }).toBe(true);
   expect(await page.getByRole('article').innerText()).not.toContain('Allowed');
-  await collector.hook('slow', 'PostToolUse', use);
+  await monitor.hook('slow', 'PostToolUse', use);
   await result(page, 'Allowed').waitFor();
 });
 
 it('a second try after a lost response has the same idempotency key, and succeeds', async ({
-  collector,
+  monitor,
   page,
 }) => {
-  const agent = collector.ask('lost', 'make lost');
+  const agent = monitor.ask('lost', 'make lost');
   await button(page, 'Allow').waitFor();
   const shown = Promise.withResolvers<undefined>();
   await page.route('**/api/requests?*', (route) => shown.promise.then(() => route.continue()));
@@ -107,11 +107,11 @@ it('a second try after a lost response has the same idempotency key, and succeed
 });
 
 it('a new request is announced, takes no focus, and leaves room for the same words again', async ({
-  collector,
+  monitor,
   page,
 }) => {
   const log = () => role(page, 'log', 'Announcements').textContent();
-  const agent = collector.ask('ask', 'make again', { cwd: '/code/shop' });
+  const agent = monitor.ask('ask', 'make again', { cwd: '/code/shop' });
   await expect.poll(log).toMatch(/wants to run a command$/);
   await button(page, 'Deny').waitFor();
   expect(await page.locator('article :focus, article:focus').count()).toBe(0);
@@ -121,13 +121,13 @@ it('a new request is announced, takes no focus, and leaves room for the same wor
 });
 
 it('a double click answers one request, its card keeps its size, and the keyboard alone answers the next one', async ({
-  collector,
+  monitor,
   page,
 }) => {
   const sent = recordDecisions(page);
-  const first = collector.ask('one', 'make one');
+  const first = monitor.ask('one', 'make one');
   await button(page, 'Allow').waitFor();
-  const second = collector.ask('two', 'make two');
+  const second = monitor.ask('two', 'make two');
   const place = await button(page, 'Answer').boundingBox();
   await page.clock.install();
   await button(page, 'Allow').dblclick();
@@ -153,11 +153,11 @@ it('a double click answers one request, its card keeps its size, and the keyboar
 });
 
 it('on a phone, a row has no Allow, and opens its request as a sheet', async ({
-  collector,
+  monitor,
   page,
 }) => {
   await page.setViewportSize({ width: 390, height: 844 });
-  const agent = collector.ask('phone', 'make phone');
+  const agent = monitor.ask('phone', 'make phone');
   await page.getByRole('article').waitFor();
   expect(await button(page, 'Allow').count()).toBe(0);
   await page.getByRole('article').getByRole('link').click();
@@ -174,8 +174,8 @@ it.for([
   ['one long line', `echo ${'fine '.repeat(200)}; rm -r work`, 'Show 417 more characters'],
 ] as const)(
   'a command of %s can be allowed only after its end was shown',
-  async ([, command, rest], { collector, page }) => {
-    const agent = collector.ask('long', command);
+  async ([, command, rest], { monitor, page }) => {
+    const agent = monitor.ask('long', command);
     await button(page, rest).waitFor();
     expect(await button(page, 'Allow').count()).toBe(0);
     await clickWhenShown(page, 'rm -r work', 'Allow');
@@ -186,10 +186,10 @@ it.for([
 );
 
 it('a card shows an edit as a diff with its marks, and is accessible', async ({
-  collector,
+  monitor,
   page,
 }) => {
-  const agent = collector.askToUse('edit', 'Edit', {
+  const agent = monitor.askToUse('edit', 'Edit', {
     file_path: `/${'long'.repeat(30)}/run.sh`,
     old_string: 'make one\nexit',
     new_string: 'make two\necho\u00a0[REDACTED:secret]\nTOKEN=papaya42\nexit',
@@ -208,10 +208,10 @@ it('a card shows an edit as a diff with its marks, and is accessible', async ({
 });
 
 it("a card that can't show its call has no Allow, and says where to allow it", async ({
-  collector,
+  monitor,
   page,
 }) => {
-  const agent = collector.ask('hidden', 'ls;'.repeat(200_000));
+  const agent = monitor.ask('hidden', 'ls;'.repeat(200_000));
   await page.getByText('too large to show, so it can’t be allowed from here').waitFor();
   expect(await button(page, 'Allow').count()).toBe(0);
   await button(page, 'Deny').click();
@@ -225,8 +225,8 @@ it.for([
   ['extra cells', '| papaya |\n| - |\n| guava | mango |'],
 ] as const)(
   'a plan with %s shows all its words, and loads nothing',
-  async ([, text], { collector, page }) => {
-    const agent = collector.askToUse('plan', 'ExitPlanMode', { plan: text });
+  async ([, text], { monitor, page }) => {
+    const agent = monitor.askToUse('plan', 'ExitPlanMode', { plan: text });
     const plan = role(page, 'document', 'Plan');
     // The plan has no elements until the script for Markdown has loaded.
     await plan.locator('> *').first().waitFor();
@@ -238,20 +238,20 @@ it.for([
   },
 );
 
-it('a card shows the descriptions of choices', async ({ collector, page }) => {
+it('a card shows the descriptions of choices', async ({ monitor, page }) => {
   const options = [{ label: 'North', description: 'Cheaper' }];
   const questions = [{ question: 'Where?', options }];
-  const agent = collector.askToUse('choice', 'AskUserQuestion', { questions });
+  const agent = monitor.askToUse('choice', 'AskUserQuestion', { questions });
   await page.getByRole('radio', { name: 'North Cheaper' }).check();
   await button(page, 'Answer').click();
   await agent;
 });
 
 it('a click that comes after an answer from elsewhere changes nothing, and the card says so', async ({
-  collector,
+  monitor,
   page,
 }) => {
-  const agent = collector.ask('late', 'make late');
+  const agent = monitor.ask('late', 'make late');
   await button(page, 'Deny').waitFor();
   const shown = Promise.withResolvers<undefined>();
   await page.route('**/api/requests?*', (route) => shown.promise.then(() => route.continue()));
@@ -267,10 +267,10 @@ it('a click that comes after an answer from elsewhere changes nothing, and the c
 });
 
 it('a question that aepkit cannot answer has no buttons, and leads to the setting that changes this', async ({
-  collector,
+  monitor,
   page,
 }) => {
-  await collector.send(
+  await monitor.send(
     'qwen',
     'attention.requested',
     {
@@ -283,7 +283,7 @@ it('a question that aepkit cannot answer has no buttons, and leads to the settin
   );
   await link(page, '“Approve from here”').waitFor();
   expect(await button(page, 'Allow').count()).toBe(0);
-  await collector.send(
+  await monitor.send(
     'qwen',
     'attention.answered',
     { answer: {}, via: 'oob' },
@@ -292,10 +292,10 @@ it('a question that aepkit cannot answer has no buttons, and leads to the settin
   await page.getByText('Answered in the terminal').waitFor();
 });
 
-it('a question without options or fields takes free text', async ({ collector, page }) => {
+it('a question without options or fields takes free text', async ({ monitor, page }) => {
   await assumeConnected(page);
   const sent = recordDecisions(page);
-  await collector.send(
+  await monitor.send(
     'free',
     'attention.requested',
     { kind: 'input', prompt: 'Which name?', respond_via: ['control'] },
@@ -307,7 +307,7 @@ it('a question without options or fields takes free text', async ({ collector, p
 });
 
 it('a form with hostile names and labels stays in its card, and sends its values', async ({
-  collector,
+  monitor,
   page,
 }) => {
   await assumeConnected(page);
@@ -316,7 +316,7 @@ it('a form with hostile names and labels stays in its card, and sends its values
     { id: 'parentNode', label: 'Count', type: 'number' },
     { id: 'pick', type: 'choice', choices: [{ id: 'w', label: 'W'.repeat(200) }] },
   ];
-  await collector.send(
+  await monitor.send(
     'form',
     'attention.requested',
     { kind: 'form', prompt: 'Which?', fields, respond_via: ['control'] },
@@ -335,7 +335,7 @@ it('a form with hostile names and labels stays in its card, and sends its values
 });
 
 it('an empty answer is not sent, and free text that equals the id of a choice is not sent as that choice', async ({
-  collector,
+  monitor,
   page,
 }) => {
   await assumeConnected(page);
@@ -352,7 +352,7 @@ it('an empty answer is not sent, and free text that equals the id of a choice is
       ],
     },
   ];
-  await collector.send(
+  await monitor.send(
     'free',
     'attention.requested',
     { kind: 'form', prompt: 'How many?', fields, respond_via: ['control'] },
@@ -367,7 +367,7 @@ it('an empty answer is not sent, and free text that equals the id of a choice is
 });
 
 it('title and icon of the tab count questions, and the browser notifies a person who has allowed it', async ({
-  collector,
+  monitor,
   page,
 }) => {
   await page.evaluate(`document.hasFocus = () => false;
@@ -380,7 +380,7 @@ it('title and icon of the tab count questions, and the browser notifies a person
   await link(page, 'Notifications').click();
   await role(page, 'switch', /^Notify me/).click();
   await link(page, 'Now').click();
-  const agent = collector.ask('shop', 'make news');
+  const agent = monitor.ask('shop', 'make news');
   await button(page, 'Deny').waitFor();
   expect([await page.title(), await page.locator('link[rel=icon]').getAttribute('href')]).toEqual([
     '(1) Now · aepkit',
@@ -395,12 +395,12 @@ it('title and icon of the tab count questions, and the browser notifies a person
   await button(page, 'Deny').click();
   expect(await agent).toContain('Not today');
 
-  await collector.send('first', 'run.failed', { reason: 'crashed' });
+  await monitor.send('first', 'run.failed', { reason: 'crashed' });
   await expect.poll(() => page.evaluate('Notification.shown[1]')).toEqual(['Say hello', 'Crashed']);
 });
 
 it('a card ignores clicks after a new message or a banner pushes it down, and after another window uncovers an unused page', async ({
-  collector,
+  monitor,
   page,
 }) => {
   await assumeConnected(page);
@@ -411,7 +411,7 @@ it('a card ignores clicks after a new message or a banner pushes it down, and af
     await cause();
     await expect.poll(() => page.evaluate('wasDisabled')).toBe(true);
   };
-  await collector.send(
+  await monitor.send(
     'first',
     'attention.requested',
     {
@@ -422,9 +422,9 @@ it('a card ignores clicks after a new message or a banner pushes it down, and af
     },
     { id: 'moved' },
   );
-  await navigate(page, `/s/${await collector.idOf('first')}?tab=conversation`);
+  await navigate(page, `/s/${await monitor.idOf('first')}?tab=conversation`);
   await expectDisabledBy(() =>
-    collector.send('first', 'x.codex.message.replied', { text: 'One more thing' }),
+    monitor.send('first', 'x.codex.message.replied', { text: 'One more thing' }),
   );
   await expectDisabledBy(() =>
     page.evaluate(`document.querySelector('main').prepend('aepkit was updated.')`),

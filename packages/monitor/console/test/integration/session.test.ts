@@ -19,11 +19,11 @@ import { importSample } from '../browser/support/sample-work.js';
 skipUnless(hasChromium, NO_CHROMIUM);
 
 it('a session names every step, shows the error line of a failure, and ends a turn with its outcome', async ({
-  collector,
+  monitor,
   open,
   page,
 }) => {
-  await open(await importSample(collector, 'cart'));
+  await open(await importSample(monitor, 'cart'));
   const conversation = role(page, 'region', 'Conversation');
   await conversation.getByText(/^\$\d/).waitFor();
   expect((await conversation.innerText()).replace(/\s+/g, ' ')).toMatch(
@@ -38,12 +38,12 @@ it('a session names every step, shows the error line of a failure, and ends a tu
 });
 
 it('a request is the last item of its conversation, and a button leads back to it', async ({
-  collector,
+  monitor,
   open,
   page,
 }) => {
   await assumeConnected(page);
-  await open(await importSample(collector, 'a1'));
+  await open(await importSample(monitor, 'a1'));
   const card = role(page, 'article', 'Request');
   await button(card, 'Allow').click({ trial: true });
   expect(await button(page, /Wants to run/).count()).toBe(0);
@@ -67,10 +67,10 @@ it('a request is the last item of its conversation, and a button leads back to i
   await button(card, 'Allow').waitFor();
 });
 
-it('a session is deleted after a confirmation', async ({ collector, open, page }) => {
-  await collector.send('first', 'run.started', { prompt: 'Say hello' });
-  await collector.send('obsolete', 'run.started', { prompt: 'Forget this' });
-  const path = `/s/${await collector.idOf('obsolete')}`;
+it('a session is deleted after a confirmation', async ({ monitor, open, page }) => {
+  await monitor.send('first', 'run.started', { prompt: 'Say hello' });
+  await monitor.send('obsolete', 'run.started', { prompt: 'Forget this' });
+  const path = `/s/${await monitor.idOf('obsolete')}`;
   await open(path);
   await choose(page, 'Delete…');
   await page.getByText('permanently deletes 1 turn from aepkit').waitFor();
@@ -83,8 +83,8 @@ it('a session is deleted after a confirmation', async ({ collector, open, page }
   await heading(page, 'Session not found').waitFor();
 });
 
-it('a session can be renamed by keyboard alone', async ({ collector, open, page }) => {
-  await open(await importSample(collector, 'b2'));
+it('a session can be renamed by keyboard alone', async ({ monitor, open, page }) => {
+  await open(await importSample(monitor, 'b2'));
   // Until the stream has connected, the items are disabled and can't take the focus.
   await button(page, 'More actions').press('Enter');
   await page.getByRole('menuitem', { name: 'Rename', disabled: false }).waitFor();
@@ -100,12 +100,12 @@ it('a session can be renamed by keyboard alone', async ({ collector, open, page 
 });
 
 it('on a phone, the menu has the details, which say what the agent cannot report', async ({
-  collector,
+  monitor,
   open,
   page,
 }) => {
   await page.setViewportSize({ width: 390, height: 844 });
-  await open(await importSample(collector, 'c3'));
+  await open(await importSample(monitor, 'c3'));
   await choose(page, 'Details');
   await page.getByText('What this agent doesn’t report').click();
   await role(page, 'dialog', 'Details')
@@ -114,18 +114,18 @@ it('on a phone, the menu has the details, which say what the agent cannot report
 });
 
 it('a cost is called an estimate only if the agent did not report it', async ({
-  collector,
+  monitor,
   open,
   page,
 }) => {
   const cost = { total: 2.5, currency: 'USD' };
   const models = [{ model: 'gpt-5', requests: 1, input: 800_000 }];
-  await collector.send('paid', 'run.started', { prompt: 'Spend' });
-  await collector.send('paid', 'run.finished', { cost });
-  await open(`/s/${await collector.idOf('paid')}`);
+  await monitor.send('paid', 'run.started', { prompt: 'Spend' });
+  await monitor.send('paid', 'run.finished', { cost });
+  await open(`/s/${await monitor.idOf('paid')}`);
   const details = role(page, 'complementary', 'Details');
   await details.getByText('$2.50', { exact: true }).waitFor();
-  await collector.send('paid', 'run.started', {}, { run: 'next' });
-  await collector.send('paid', 'x.codex.run.usage', { models }, { run: 'next' });
+  await monitor.send('paid', 'run.started', {}, { run: 'next' });
+  await monitor.send('paid', 'x.codex.run.usage', { models }, { run: 'next' });
   await details.getByText(/^\$\d\.\d\d estimated$/).waitFor();
 });

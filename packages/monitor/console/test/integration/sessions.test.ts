@@ -30,12 +30,8 @@ it('an empty history offers an import', async ({ open, page }) => {
   await page.getByText('No past sessions were found').waitFor();
 });
 
-it('filters offer counts, live in the URL, and can be cleared', async ({
-  collector,
-  open,
-  page,
-}) => {
-  await collector.import(createSampleWork());
+it('filters offer counts, live in the URL, and can be cleared', async ({ monitor, open, page }) => {
+  await monitor.import(createSampleWork());
   await open('/sessions');
   await link(role(page, 'navigation', 'Main'), 'shop').click();
   await page.getByText('2 sessions in 1 project').waitFor();
@@ -50,8 +46,8 @@ it('filters offer counts, live in the URL, and can be cleared', async ({
   await expect.poll(titles(page)).toHaveLength(2);
 });
 
-it('a project shows five sessions, and leads to all of them', async ({ collector, open, page }) => {
-  await collector.import(createSampleWork());
+it('a project shows five sessions, and leads to all of them', async ({ monitor, open, page }) => {
+  await monitor.import(createSampleWork());
   await open('/sessions');
   await button(role(page, 'group', 'Group by'), 'Project').click();
   await heading(page, 'infra 6').waitFor();
@@ -61,7 +57,7 @@ it('a project shows five sessions, and leads to all of them', async ({ collector
 });
 
 it('the list reaches the oldest session, however many there are, with pinned ones first', async ({
-  collector,
+  monitor,
   open,
   page,
 }) => {
@@ -78,9 +74,9 @@ it('the list reaches the oldest session, however many there are, with pinned one
     time: new Date(1e12 + index).toISOString(),
     data: { prompt: `Task ${index}` },
   });
-  await collector.import(Array.from({ length: 450 }, (_, index) => start(index)));
-  const sessionId = await collector.idOf('old-99');
-  await collector.api.call('PUT /api/sessions/{sessionId}/marks', {
+  await monitor.import(Array.from({ length: 450 }, (_, index) => start(index)));
+  const sessionId = await monitor.idOf('old-99');
+  await monitor.api.call('PUT /api/sessions/{sessionId}/marks', {
     sessionId,
     body: { pinned: true },
   });
@@ -94,11 +90,11 @@ it('the list reaches the oldest session, however many there are, with pinned one
 });
 
 it('a search shows each session once, and says if only the filters hide a result', async ({
-  collector,
+  monitor,
   open,
   page,
 }) => {
-  await collector.import(createSampleWork());
+  await monitor.import(createSampleWork());
   await open('/');
   await link(page, /^Now \d/).waitFor();
   await press(page, '/', page.getByRole('searchbox'));
@@ -116,14 +112,14 @@ it('a search shows each session once, and says if only the filters hide a result
 });
 
 it('selected sessions can be exported, and are deleted only after a confirmation', async ({
-  collector,
+  monitor,
   open,
   page,
 }) => {
   for (const prompt of ['Four', 'Three', 'Two', 'One']) {
-    await collector.send(prompt, 'run.started', { prompt });
+    await monitor.send(prompt, 'run.started', { prompt });
   }
-  await collector.idOf('One');
+  await monitor.idOf('One');
   await open('/sessions');
   await link(page, 'One').focus();
   await page.keyboard.press('x');
@@ -144,12 +140,12 @@ it('selected sessions can be exported, and are deleted only after a confirmation
 });
 
 it('the keyboard returns to the row that it opened, and a filter ends a selection', async ({
-  collector,
+  monitor,
   open,
   page,
 }) => {
-  for (const prompt of ['Two', 'One']) await collector.send(prompt, 'run.started', { prompt });
-  await collector.idOf('One');
+  for (const prompt of ['Two', 'One']) await monitor.send(prompt, 'run.started', { prompt });
+  await monitor.idOf('One');
   await open('/sessions');
   await link(page, 'Two').waitFor();
   await press(page, 'j', link(page, 'One'));
@@ -165,11 +161,11 @@ it('the keyboard returns to the row that it opened, and a filter ends a selectio
 });
 
 it('without text, empty columns and filters are dropped, and a search says why it finds nothing', async ({
-  collector,
+  monitor,
   open,
   page,
 }) => {
-  await collector.send(crypto.randomUUID(), 'run.started', {}, { capture: 'metadata' });
+  await monitor.send(crypto.randomUUID(), 'run.started', {}, { capture: 'metadata' });
   await open('/sessions');
   const row = list(page).getByRole('listitem').last();
   await link(row, /^Session \d+$/).waitFor();
@@ -181,13 +177,13 @@ it('without text, empty columns and filters are dropped, and a search says why i
 });
 
 it('sessions without a project have a group that leads to all of them', async ({
-  collector,
+  monitor,
   open,
   page,
 }) => {
-  await collector.send('shop', 'session.started', { cwd: '/code/shop' });
-  for (let index = 0; index < 6; index += 1) await collector.send(`s${index}`, 'run.started');
-  await collector.idOf('s5');
+  await monitor.send('shop', 'session.started', { cwd: '/code/shop' });
+  for (let index = 0; index < 6; index += 1) await monitor.send(`s${index}`, 'run.started');
+  await monitor.idOf('s5');
   await open('/sessions?group=project');
   await link(page, 'Show all 6').click();
   await button(page, 'Project None').waitFor();
@@ -195,11 +191,11 @@ it('sessions without a project have a group that leads to all of them', async ({
 });
 
 it('a failed load says so in place of the list, and can be retried', async ({
-  collector,
+  monitor,
   open,
   page,
 }) => {
-  await collector.send('first', 'run.started', { prompt: 'Say hello' });
+  await monitor.send('first', 'run.started', { prompt: 'Say hello' });
   const json = { error: 'failed', detail: 'the disk is full' };
   // The list also reloads by itself, so it has to keep failing until the click.
   await page.addInitScript(`addEventListener('click', () => (globalThis.hasClicked = true), true)`);
@@ -213,8 +209,8 @@ it('a failed load says so in place of the list, and can be retried', async ({
   await link(page, 'Say hello').waitFor();
 });
 
-it('on a phone, the filters are in a sheet', async ({ collector, open, page }) => {
-  await collector.import(createSampleWork());
+it('on a phone, the filters are in a sheet', async ({ monitor, open, page }) => {
+  await monitor.import(createSampleWork());
   await page.setViewportSize({ width: 390, height: 844 });
   await open('/sessions');
   await button(page, 'Filter').click();

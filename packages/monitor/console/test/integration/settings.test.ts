@@ -10,14 +10,14 @@ import { hasChromium, NO_CHROMIUM } from '@aepkit/testkit/browser';
 import { needs, skipUnless } from '@aepkit/testkit/system';
 import { expect, onTestFinished } from 'vitest';
 
-import { TestCollector } from '../browser/support/collector.js';
 import { it } from '../browser/support/fixtures.js';
+import { TestMonitor } from '../browser/support/monitor.js';
 import { button, heading, link, navigate, role } from '../browser/support/page.js';
 
 skipUnless(hasChromium, NO_CHROMIUM);
 
 it('the first run writes nothing before its one click, and then connects the agent', async ({
-  collector,
+  monitor,
   home,
   open,
   page,
@@ -43,9 +43,9 @@ it('the first run writes nothing before its one click, and then connects the age
     /launch claude-code[^]*"deny"[^]*statusLine/,
   );
   expect(await readConfig()).toBe('capture = "redacted"\nreplies = true\n');
-  await collector.hook('first', 'UserPromptSubmit', { prompt: 'Look around' });
+  await monitor.hook('first', 'UserPromptSubmit', { prompt: 'Look around' });
   await link(page, 'Look around').waitFor();
-  expect([problems, page.url()]).toEqual([[], `${collector.url}/`]);
+  expect([problems, page.url()]).toEqual([[], `${monitor.url}/`]);
 
   await navigate(page, '/settings?tab=privacy');
   await page.getByText(/^Connected Claude Code by \w+ on \w+$/).waitFor();
@@ -86,7 +86,7 @@ it('without an agent, the first run lists the supported ones, and can be skipped
 });
 
 it('Settings says how many calls of an agent wait on disk', async ({
-  collector,
+  monitor,
   home,
   open,
   page,
@@ -94,10 +94,10 @@ it('Settings says how many calls of an agent wait on disk', async ({
   needs('symbolic links');
   const spool = await openSpool({ path: home.file('waiting') });
   await spool.append([{ text: '{}' }, { text: '{}' }], 'codex');
-  const link = join(hookFolder(collector.data), 'spool');
-  // The collector has created its own spool, for the reserve.
+  const link = join(hookFolder(monitor.data), 'spool');
+  // The monitor has created its own spool, for the reserve.
   await rm(link, { recursive: true });
-  // The collector cannot take the calls during this delivery.
+  // The monitor cannot take the calls during this delivery.
   await spool.drain(async () => {
     await symlink(home.file('waiting'), link);
     await open('/settings');
@@ -160,7 +160,7 @@ it('a person turns answers for Qwen Code on and off', async ({ home, open, page 
 });
 
 it('Safari on an iPhone leaves the code to the app on the Home Screen, which takes the pasted address', async ({
-  collector,
+  monitor,
   newPage,
   open,
   page,
@@ -171,13 +171,13 @@ it('Safari on an iPhone leaves the code to the app on the Home Screen, which tak
   await page.keyboard.press('Enter');
   await button(page, 'Pair a phone').waitFor();
 
-  const address = await collector.signInAddress();
+  const address = await monitor.signInAddress();
   const iPhone = await newPage();
   await iPhone.addInitScript('navigator.standalone = false; delete globalThis.PushManager');
   await iPhone.goto(address);
   await iPhone.getByText('Add aepkit to your Home Screen').waitFor();
 
-  await iPhone.goto(collector.url);
+  await iPhone.goto(monitor.url);
   await iPhone.getByLabel('Pairing link').fill(address);
   await button(iPhone, 'Pair').click();
   await iPhone.getByText(/All clear|No agents found/).waitFor();
@@ -187,11 +187,11 @@ it('Settings leave out what the disabled plugins would offer, and show no error'
   home,
   page,
 }) => {
-  await using collector = await TestCollector.start(home, {
+  await using monitor = await TestMonitor.start(home, {
     'disable-plugins': MONITOR.optional,
   });
   await page.goto(
-    `${collector.url}/settings?tab=devices${new URL(await collector.signInAddress()).hash}`,
+    `${monitor.url}/settings?tab=devices${new URL(await monitor.signInAddress()).hash}`,
   );
 
   await page.getByLabel('Your own tunnel', { exact: true }).waitFor();

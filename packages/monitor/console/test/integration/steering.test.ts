@@ -5,8 +5,8 @@ import { hasChromium, NO_CHROMIUM } from '@aepkit/testkit/browser';
 import { skipUnless } from '@aepkit/testkit/system';
 import { expect } from 'vitest';
 
-import type { TestCollector } from '../browser/support/collector.js';
 import { it } from '../browser/support/fixtures.js';
+import type { TestMonitor } from '../browser/support/monitor.js';
 import { button, choose, role } from '../browser/support/page.js';
 
 skipUnless(hasChromium, NO_CHROMIUM);
@@ -14,51 +14,51 @@ skipUnless(hasChromium, NO_CHROMIUM);
 const COMMANDS = '**/api/sessions/*/commands';
 
 /** Starts a turn of Claude Code, and returns the path of its session. */
-async function startTurn(collector: TestCollector): Promise<string> {
-  await collector.hook('shop', 'SessionStart');
-  await collector.hook('shop', 'UserPromptSubmit', { prompt: 'Build the shop' });
-  return `/s/${await collector.idOf('shop')}?tab=conversation`;
+async function startTurn(monitor: TestMonitor): Promise<string> {
+  await monitor.hook('shop', 'SessionStart');
+  await monitor.hook('shop', 'UserPromptSubmit', { prompt: 'Build the shop' });
+  return `/s/${await monitor.idOf('shop')}?tab=conversation`;
 }
 
-/** Starts a call as the hook does, and returns its output once the collector lets it continue. */
-async function startCall(collector: TestCollector): Promise<string> {
+/** Starts a call as the hook does, and returns its output once the monitor lets it continue. */
+async function startCall(monitor: TestMonitor): Promise<string> {
   const use = { tool_name: 'Bash', tool_use_id: 'call', tool_input: { command: 'make' } };
   const call = JSON.stringify({ session_id: 'shop', hook_event_name: 'PreToolUse', ...use });
-  const ticket = (await collector.postHook('claude-code', call)).headers.get(TICKET_HEADER) ?? '';
-  return (await collector.postHook('claude-code', ticket, TICKET_TYPE)).text();
+  const ticket = (await monitor.postHook('claude-code', call)).headers.get(TICKET_HEADER) ?? '';
+  return (await monitor.postHook('claude-code', ticket, TICKET_TYPE)).text();
 }
 
 /** Starts an idle session of OpenCode, whose plugin polls for replies. */
-async function startIdleSession(collector: TestCollector) {
+async function startIdleSession(monitor: TestMonitor) {
   const hook = (name: string, members = {}) =>
-    collector.postHook(
+    monitor.postHook(
       'opencode',
       JSON.stringify({ session_id: 'shop', hook_event_name: name, ...members }),
     );
   await hook('SessionStart');
-  const poll = collector
+  const poll = monitor
     .postHook('opencode', 'shop', LISTEN_TYPE)
     .then((response) => response.text(), String);
-  return { hook, poll, path: `/s/${await collector.idOf('shop')}` };
+  return { hook, poll, path: `/s/${await monitor.idOf('shop')}` };
 }
 
-function allowReplies(collector: TestCollector, replies: boolean): Promise<unknown> {
-  return collector.api.call('PUT /api/settings', { body: { replies } });
+function allowReplies(monitor: TestMonitor, replies: boolean): Promise<unknown> {
+  return monitor.api.call('PUT /api/settings', { body: { replies } });
 }
 
-it('Stop ends the turn before its next call', async ({ collector, open, page }) => {
-  await open(await startTurn(collector));
+it('Stop ends the turn before its next call', async ({ monitor, open, page }) => {
+  await open(await startTurn(monitor));
   await button(page, 'Stop').click();
   await button(page, 'Stopping…').waitFor();
-  expect(JSON.parse(await startCall(collector))).toMatchObject({ output: { continue: false } });
+  expect(JSON.parse(await startCall(monitor))).toMatchObject({ output: { continue: false } });
   await role(page, 'complementary', 'Details').getByText('Stopped').waitFor();
 });
 
-it('Pause holds the next call, and Resume lets it run', async ({ collector, open, page }) => {
-  await open(await startTurn(collector));
+it('Pause holds the next call, and Resume lets it run', async ({ monitor, open, page }) => {
+  await open(await startTurn(monitor));
   await choose(page, 'Pause');
   await button(page, 'Resume').waitFor();
-  const output = startCall(collector);
+  const output = startCall(monitor);
   await page.getByText('Paused before').waitFor();
 
   await button(page, 'Resume').click();
@@ -68,18 +68,18 @@ it('Pause holds the next call, and Resume lets it run', async ({ collector, open
 
 it.for(['Stop', 'Pause'])(
   'a late %s is refused, and leaves the next turn alone',
-  async (label, { collector, open, page }) => {
-    await open(await startTurn(collector));
+  async (label, { monitor, open, page }) => {
+    await open(await startTurn(monitor));
     await page.route(COMMANDS, async (route) => {
       if (route.request().method() === 'POST') {
-        await collector.hook('shop', 'Stop');
-        await collector.hook('shop', 'UserPromptSubmit', { prompt: 'Test the shop' });
+        await monitor.hook('shop', 'Stop');
+        await monitor.hook('shop', 'UserPromptSubmit', { prompt: 'Test the shop' });
       }
       await route.continue();
     });
     await (label === 'Stop' ? button(page, label).click() : choose(page, label));
     await page.getByRole('alert').getByText(/ended/).waitFor();
-    const { sessions } = await collector.api.call('GET /api/sessions');
+    const { sessions } = await monitor.api.call('GET /api/sessions');
     expect(sessions.map(({ turns, state, phase }) => [turns, state, phase])).toEqual([
       [2, 'working', undefined],
     ]);
@@ -87,12 +87,12 @@ it.for(['Stop', 'Pause'])(
 );
 
 it('a reply reaches the agent, and counts as arrived once its turn starts', async ({
-  collector,
+  monitor,
   open,
   page,
 }) => {
-  await allowReplies(collector, true);
-  const agent = await startIdleSession(collector);
+  await allowReplies(monitor, true);
+  const agent = await startIdleSession(monitor);
   await open(agent.path);
   await page.getByRole('textbox', { name: 'Reply to OpenCode' }).fill('Ship it');
   await button(page, 'Send').click();
@@ -105,15 +105,15 @@ it('a reply reaches the agent, and counts as arrived once its turn starts', asyn
   await page.getByRole('status').getByText('Sent', { exact: true }).waitFor();
 });
 
-it('a draft survives a reload, and stays in the box if the collector refuses it', async ({
-  collector,
+it('a draft survives a reload, and stays in the box if the monitor refuses it', async ({
+  monitor,
   open,
   page,
 }) => {
-  await allowReplies(collector, true);
-  await open((await startIdleSession(collector)).path);
+  await allowReplies(monitor, true);
+  await open((await startIdleSession(monitor)).path);
   await page.route('**/replies', async (route) => {
-    if (route.request().method() === 'POST') await allowReplies(collector, false);
+    if (route.request().method() === 'POST') await allowReplies(monitor, false);
     await route.continue();
   });
   const box = page.getByRole('textbox', { name: 'Reply to OpenCode' });
@@ -135,17 +135,17 @@ const SUGGESTION = {
   rules: RULES,
 };
 
-function askWithRule(collector: TestCollector): Promise<string> {
-  return collector.ask('shop', 'npm run deploy', { permission_suggestions: [SUGGESTION] });
+function askWithRule(monitor: TestMonitor): Promise<string> {
+  return monitor.ask('shop', 'npm run deploy', { permission_suggestions: [SUGGESTION] });
 }
 
 it('Always allow lets the call run, and has the agent keep the rule', async ({
-  collector,
+  monitor,
   open,
   page,
 }) => {
-  await startTurn(collector);
-  const output = askWithRule(collector);
+  await startTurn(monitor);
+  const output = askWithRule(monitor);
   await open();
   await button(page, 'Always allow…').click();
   await page.getByText('Bash(npm run *)').waitFor();
@@ -156,9 +156,9 @@ it('Always allow lets the call run, and has the agent keep the rule', async ({
   await page.getByRole('status').getByText('Allowed and rule saved').waitFor();
 });
 
-it('Always allow after a denial from elsewhere adds no rule', async ({ collector, open, page }) => {
-  await startTurn(collector);
-  const output = askWithRule(collector);
+it('Always allow after a denial from elsewhere adds no rule', async ({ monitor, open, page }) => {
+  await startTurn(monitor);
+  const output = askWithRule(monitor);
   await open();
   await page.route('**/decision', async (route) => {
     await route.fetch({ postData: { decision: { option: 'deny' } } });

@@ -8,8 +8,8 @@ import { skipUnless } from '@aepkit/testkit/system';
 import { expect, onTestFinished } from 'vitest';
 
 import { accessibilityIssues } from '../browser/support/accessibility.js';
-import { TestCollector } from '../browser/support/collector.js';
 import { it } from '../browser/support/fixtures.js';
+import { TestMonitor } from '../browser/support/monitor.js';
 import { button } from '../browser/support/page.js';
 
 skipUnless(hasChromium, NO_CHROMIUM);
@@ -53,10 +53,10 @@ it('the page of a team names senders and approvers, filters by person, and obeys
   newPage,
 }) => {
   await writeFile(home.file('tokens'), TOKEN_FILE, { mode: 0o600 });
-  await using collector = await TestCollector.start(home, { 'token-file': home.file('tokens') });
+  await using monitor = await TestMonitor.start(home, { 'token-file': home.file('tokens') });
   const openAs = async (name: string) => {
     const page = await newPage();
-    await page.goto(await collector.signInAddress({ token: tokenOf(name) }));
+    await page.goto(await monitor.signInAddress({ token: tokenOf(name) }));
     // The page reloads itself if the person changes.
     const texts = (role: 'article' | 'listitem') => () =>
       page
@@ -65,8 +65,8 @@ it('the page of a team names senders and approvers, filters by person, and obeys
         .catch(() => []);
     return { page, texts };
   };
-  await startAgent(collector.url, 'bob-laptop', 'billing', 'Round the invoices');
-  const agent = await startAgent(collector.url, 'ann-laptop', 'shop', 'Release the shop');
+  await startAgent(monitor.url, 'bob-laptop', 'billing', 'Round the invoices');
+  const agent = await startAgent(monitor.url, 'ann-laptop', 'shop', 'Release the shop');
   const options = ['Allow', 'Deny'].map((label) => ({ id: label.toLowerCase(), label }));
   const question = { kind: 'permission', prompt: 'Run make?', options, respond_via: ['control'] };
   await agent.send([event('shop', 1, { type: 'attention.requested', data: question })]);

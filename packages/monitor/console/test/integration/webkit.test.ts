@@ -13,8 +13,8 @@ skipUnless(hasWebKit, 'needs WebKitGTK. On Debian: apt-get install webkit2gtk-dr
 it(
   'in WebKit the page keeps its key, shows a prompt live, allows it, and draws its views (needs webkit2gtk-driver, xvfb)',
   { timeout: 240_000 },
-  async ({ collector }) => {
-    await collector.api.call('PUT /api/settings', { body: { capture: 'redacted' } });
+  async ({ monitor }) => {
+    await monitor.api.call('PUT /api/settings', { body: { capture: 'redacted' } });
     await using browser = await launchWebKit();
     const shows = (text: string) =>
       expect.poll(() => browser.evaluate('document.body.innerText'), WAIT).toContain(text);
@@ -23,13 +23,13 @@ it(
       return expect.poll(() => browser.evaluate(click), WAIT).toBe(true);
     };
     const hook = (name: string, call: object) =>
-      collector.hook('s', name, { prompt_id: 'p', ...call });
+      monitor.hook('s', name, { prompt_id: 'p', ...call });
 
     await hook('UserPromptSubmit', { prompt: 'Build the shop', cwd: '/srv/shop' });
-    await browser.goto(await collector.signInAddress());
+    await browser.goto(await monitor.signInAddress());
     await shows('Build the shop');
     // The code in the address counts once. So the key now comes from IndexedDB.
-    await browser.goto(`${collector.url}/?again`);
+    await browser.goto(`${monitor.url}/?again`);
     await shows('Build the shop');
     await browser.evaluate(`void ['error', 'unhandledrejection', 'securitypolicyviolation'].map((type) =>
       addEventListener(type, (event) => (globalThis.problems ??= []).push(String(event.message ?? event.reason ?? type))))`);

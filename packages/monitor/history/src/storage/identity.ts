@@ -12,7 +12,7 @@ const ENDPOINT_ID = {
 };
 
 /**
- * Loads or creates the collector's id, with notices about anything lost since its last run.
+ * Loads or creates the monitor's id, with notices about anything lost since its last run.
  *
  * @param hadHistory whether the history had content before it was opened
  */

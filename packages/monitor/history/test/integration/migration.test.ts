@@ -82,7 +82,7 @@ it.for([
   },
 );
 
-it('an old store can be read, backed up and rescued without a collector', async () => {
+it('an old store can be read, backed up and rescued without a monitor', async () => {
   await using folder = await tempDir();
   const [path, copy] = [folder.file('history.db'), folder.file('copy.db')];
   createOldStore(path);

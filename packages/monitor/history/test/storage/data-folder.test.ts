@@ -11,7 +11,7 @@ import { DATA_LAYOUT, historyFile } from '../../src/storage/data-folder.js';
 import { historyStore } from '../../src/storage/index.js';
 import { backupData, openData, rescueData, restoreData } from '../../src/storage/maintenance.js';
 
-/** Creates a history that's too old to upgrade, and whose collector was killed. */
+/** Creates a history that's too old to upgrade, and whose monitor was killed. */
 async function createOldHistory(path: string): Promise<void> {
   await using live = await tempDir();
   const file = historyFile(live.path);
@@ -23,7 +23,7 @@ async function createOldHistory(path: string): Promise<void> {
 }
 
 it.for<[string, (data: string) => unknown]>([
-  ['a collector', (data) => startPlugins([], { store: historyStore, settings: { data } })],
+  ['a monitor', (data) => startPlugins([], { store: historyStore, settings: { data } })],
   ['an offline command', openData],
   ['a backup', (data) => backupData(data, join(data, 'copy'))],
   ['a repair', rescueData],

@@ -1,5 +1,5 @@
 // Decides which sessions an agent may read. An agent can write to its own folders and pose as a
-// hook, so this trusts only where a session began, and what the collector has recorded.
+// hook, so this trusts only where a session began, and what the monitor has recorded.
 import type { SessionActivity } from './activity.js';
 
 /** An agent's project. */

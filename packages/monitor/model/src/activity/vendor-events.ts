@@ -19,7 +19,7 @@ export interface VendorData extends VendorPayloads {
   'session.ended': { readonly reason?: Text };
   /**
    * The roots of the session's project and worktree, or its repository's remote. `recorded` means
-   * that the collector read them from the repository while the session was running.
+   * that the monitor read them from the repository while the session was running.
    */
   'session.project': {
     readonly project?: Text;

@@ -42,7 +42,7 @@ function describeTimeLeft(ms: number | null): string {
 }
 
 /**
- * Returns a warning to show beside totals while an import is running. Only the collector's owner
+ * Returns a warning to show beside totals while an import is running. Only the monitor's owner
  * may ask about imports, so other callers get none. Ask before loading the totals, or the import
  * could finish in between.
  */

@@ -26,7 +26,7 @@ export const BLOCK_TYPES = [
  * | `argument`                    | name of the argument        | a string as it is, or else JSON |
  * | `description`                 | `{field}`, `{field}/{choice}` | explains that part of a form  |
  *
- * With `write`, it is unknown whether the file exists. The collector gives paths inside the
+ * With `write`, it is unknown whether the file exists. The monitor gives paths inside the
  * session's worktree relative to it.
  */
 export type BlockType = (typeof BLOCK_TYPES)[number];
@@ -40,7 +40,7 @@ export interface Block {
   readonly before?: string | undefined;
   /** For `edit`: whether deleting `before` also deletes a line break that follows it. */
   readonly deletesLineBreak?: true | undefined;
-  /** For `edit`: where it applies, if the collector found `before` in the file. */
+  /** For `edit`: where it applies, if the monitor found `before` in the file. */
   readonly excerpts?: readonly Excerpt[] | undefined;
 }
 

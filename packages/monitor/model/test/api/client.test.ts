@@ -6,7 +6,7 @@ import type { SessionList } from '../../src/api/index.js';
 function clientWith(...responses: readonly Response[]) {
   const fetch = vi.fn<Fetch<Response>>();
   for (const response of responses) fetch.mockResolvedValueOnce(response);
-  return { fetch, api: createClient({ url: 'http://collector/base/', token: 't', fetch }) };
+  return { fetch, api: createClient({ url: 'http://monitor/base/', token: 't', fetch }) };
 }
 
 it('the client puts its input into path, query and body', async () => {
@@ -20,11 +20,11 @@ it('the client puts its input into path, query and body', async () => {
 
   expect(fetch.mock.calls).toEqual([
     [
-      'http://collector/base/api/sessions?folder=%2Fa+b&folder=%2Fc&limit=5',
+      'http://monitor/base/api/sessions?folder=%2Fa+b&folder=%2Fc&limit=5',
       { method: 'GET', headers: { authorization: 'Bearer t' } },
     ],
     [
-      'http://collector/base/api/sessions/3/requests/a%2F%24%26/decision',
+      'http://monitor/base/api/sessions/3/requests/a%2F%24%26/decision',
       {
         method: 'POST',
         headers: { authorization: 'Bearer t', 'content-type': 'application/json' },

@@ -98,7 +98,7 @@ it('a chunked body is accepted up to the limit', async () => {
   });
 });
 
-it('ajv compiles the input of each route of the collector', async () => {
+it('ajv compiles the input of each route of the monitor', async () => {
   for (const { parameters = {}, body = {} } of Object.values<Contract>(ROUTES)) {
     expect(await createValidator({ type: 'object', properties: parameters })({})).toBeUndefined();
     await createValidator(body)({});

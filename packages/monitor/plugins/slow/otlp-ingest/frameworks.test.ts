@@ -44,12 +44,12 @@ it.each([
   ['strands.mjs', {}],
   ['strands.mjs', { OTEL_SEMCONV_STABILITY_OPT_IN: 'gen_ai_latest_experimental' }],
 ])('the turn of %s with %j arrives complete', async (program, more) => {
-  await using collector = await startIngest();
-  const env = { OTEL_EXPORTER_OTLP_ENDPOINT: collector.url, OTEL_SERVICE_NAME: 'bot', ...more };
+  await using monitor = await startIngest();
+  const env = { OTEL_EXPORTER_OTLP_ENDPOINT: monitor.url, OTEL_SERVICE_NAME: 'bot', ...more };
   expect(await launchNode(dir.file(program), { env }).exit).toMatchObject({ code: 0, stderr: '' });
 
   await expect
-    .poll(() => summarize(collector, 'bot'))
+    .poll(() => summarize(monitor, 'bot'))
     .toMatchObject([
       {
         session: 'chat-1',
@@ -60,9 +60,8 @@ it.each([
         output: 30,
       },
     ]);
-  const payloadOf = async (type: string) =>
-    JSON.stringify((await collector.waitForEvent(type)).data);
+  const payloadOf = async (type: string) => JSON.stringify((await monitor.waitForEvent(type)).data);
   expect(await payloadOf('tool.requested')).toContain('{"city":"Oslo"}');
   expect(await payloadOf('tool.completed')).toContain('minus two in Oslo');
-  expect(collector.host.ignored.list()).toEqual([]);
+  expect(monitor.host.ignored.list()).toEqual([]);
 });

@@ -9,7 +9,7 @@ const OTHERS_WRITE = 0o002;
 
 /**
  * Resolves and deduplicates the folders. Relative paths are rejected, because a hook can start the
- * collector in any project, whose files would then end up in the history.
+ * monitor in any project, whose files would then end up in the history.
  */
 export function resolveFolders(setting: readonly string[]): string[] {
   const folders = setting.map((path) => {

@@ -48,7 +48,7 @@ export const hooksPlugin = definePlugin({
     const { redaction } = services;
     const initial = { ...values, ...redaction.values() };
     host.mapErrors(mapHookError);
-    // Projects must not be forged, even in a collector that leaves out the projects plugin.
+    // Projects must not be forged, even in a monitor that leaves out the projects plugin.
     host.hub.addPolicy(PROJECT_POLICY);
 
     const deps = { ...services, host, agents: await loadAgents(), secrets: redaction.secrets };

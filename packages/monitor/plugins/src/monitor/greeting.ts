@@ -1,11 +1,11 @@
-// The startup message. Every command in it has to work for whoever started the collector.
+// The startup message. Every command in it has to work for whoever started the monitor.
 import { tunnelCommand } from '@aepkit/agents/installation';
 
 interface Greeting {
   readonly url: string;
   /** The page's address with a pairing code, which only a person at a terminal gets. */
   readonly address: string | undefined;
-  /** What the caller types to run `aep` against this collector. */
+  /** What the caller types to run `aep` against this monitor. */
   readonly aep: string;
   readonly isForAgent: boolean;
 }

@@ -81,7 +81,7 @@ function readPeerUid({ remoteAddress, remotePort = 0, localPort = 0 }: Socket): 
   return row === undefined ? undefined : Number(row.trim().split(/ +/)[UID_COLUMN]);
 }
 
-/** Resolves to whether the program exited successfully. It may outlive the collector. */
+/** Resolves to whether the program exited successfully. It may outlive the monitor. */
 async function run(program: string, args: readonly string[], input = ''): Promise<boolean> {
   // A project can set `BROWSER`, so even an absolute path is checked.
   const file = findProgram(program);

@@ -15,11 +15,11 @@ import {
 } from '@aepkit/endpoint';
 import { DATA_FOLDER } from '@aepkit/history/storage';
 import {
-  describePlainCollector,
+  describeCollector,
   describeStop,
-  findCollector,
-  stopCollector,
-} from '@aepkit/history/storage/running-collector';
+  findRunningServer,
+  stopServer,
+} from '@aepkit/history/storage/running-server';
 import { definePlugin, type Plugin } from '@aepkit/plugin';
 import { quoteWord } from '@aepkit/utils';
 
@@ -42,7 +42,7 @@ export interface RunMonitorOptions extends Pick<MonitorOptions, 'page'> {
    */
   readonly open?: boolean | undefined;
   /**
-   * Runs a throwaway collector that can't connect agents or install anything.
+   * Runs a throwaway monitor that can't connect agents or install anything.
    * @defaultValue false
    */
   readonly isScratch?: boolean | undefined;
@@ -53,7 +53,7 @@ export interface RunMonitorOptions extends Pick<MonitorOptions, 'page'> {
  * same data folder is stopped first. If a current one is already running, this prints its address
  * and resolves to 0.
  *
- * @throws {@link EndpointError} `data-unusable` if flags can't apply to the running collector.
+ * @throws {@link EndpointError} `data-unusable` if flags can't apply to the running monitor.
  */
 export async function runMonitor(
   program: MonitorProgram,
@@ -68,17 +68,17 @@ export async function runMonitor(
   const aep = await commandPrefix(data, program);
   const isForAgent = findRunningAgent() !== undefined;
 
-  const existingCollector = await findCollector(data, hookCommand);
-  if (existingCollector?.isPlain === true) {
+  const existingServer = await findRunningServer(data, hookCommand);
+  if (existingServer?.isCollector === true) {
     // On another port, it keeps running, and only loses the owner token to the monitor.
-    if (new URL(existingCollector.url).port === String(port)) {
-      throw new EndpointError('data-unusable', describePlainCollector(existingCollector, data));
+    if (new URL(existingServer.url).port === String(port)) {
+      throw new EndpointError('data-unusable', describeCollector(existingServer, data));
     }
-  } else if (existingCollector !== undefined) {
-    // Don't stop the running collector if the new settings are invalid.
+  } else if (existingServer !== undefined) {
+    // Don't stop the running monitor if the new settings are invalid.
     await checkConfiguration({ ...definition, sources });
-    if (!existingCollector.isOutdated) {
-      const { url, pid } = existingCollector;
+    if (!existingServer.isOutdated) {
+      const { url, pid } = existingServer;
       const stop = `To stop it, ${isForAgent ? 'ask your user to run' : 'run'}: ${aep} monitor stop`;
       rejectIgnoredFlags(Object.keys(sources.flags ?? {}), { url, port, stop });
 
@@ -88,7 +88,7 @@ export async function runMonitor(
       if (open && address !== undefined) await openBrowser(address);
       return 0;
     }
-    await stopCollector(data);
+    await stopServer(data);
   }
 
   return await runEndpoint({
@@ -159,7 +159,7 @@ async function createPairingUrl(data: string): Promise<string | undefined> {
   return owner && (await pageAddress(owner).catch(() => undefined));
 }
 
-/** Returns what the caller types to run `aep` against the collector in this data folder. */
+/** Returns what the caller types to run `aep` against the monitor in this data folder. */
 async function commandPrefix(data: string, { main, sources }: MonitorProgram): Promise<string> {
   const { flags, env = {}, userConfig } = sources;
   const aep = await new Installation(main).commandName();

@@ -1,4 +1,4 @@
-// A phone reports success as soon as ntfy or the collector receives a button press, so a decision
+// A phone reports success as soon as ntfy or the monitor receives a button press, so a decision
 // that doesn't take effect needs a follow-up message.
 import { OWNER } from '@aepkit/access';
 import type { CommandOutcome } from '@aepkit/client/control';

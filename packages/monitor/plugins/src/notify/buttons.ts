@@ -49,8 +49,8 @@ export class Buttons {
     const button = { ...action, hash: this.#hash(token), expiresAt: Date.now() + LIFETIME_MS };
     await this.#deps.sent.addButton(button);
 
-    // With `ntfy`, the phone posts to a second topic that the collector reads. With `public-url`,
-    // it posts to the collector.
+    // With `ntfy`, the phone posts to a second topic that the monitor reads. With `public-url`,
+    // it posts to the monitor.
     const url =
       mode === 'ntfy'
         ? this.#topicUrl
@@ -89,7 +89,7 @@ export class Buttons {
     return `${this.#values['notify-ntfy']}-answers`;
   }
 
-  /** Includes the settings, because they can also change while the collector is stopped. */
+  /** Includes the settings, because they can also change while the monitor is stopped. */
   #hash(token: string): string {
     const settings = Object.entries(this.#values).filter(([name]) => name.startsWith('notify-'));
     return hash('sha256', JSON.stringify([token, settings]));

@@ -93,7 +93,7 @@ async function runCommand(
   message: Message,
   { signal, remedy }: { readonly signal: AbortSignal; readonly remedy: string },
 ): Promise<void> {
-  // The collector's own variables can contain tokens.
+  // The monitor's own variables can contain tokens.
   const inheritedVariables = Object.entries(process.env).filter(
     ([name]) => !name.startsWith('AEP_'),
   );

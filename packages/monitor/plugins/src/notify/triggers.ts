@@ -35,7 +35,7 @@ const MAX_AGE_MS = 600_000;
 const MAX_REQUEST_AGE_MS = 86_400_000;
 /** How many of the latest open requests to check at startup. */
 const MAX_EARLIER_REQUESTS = 200;
-/** Turns that ended just before startup still count, since a hook call can start the collector. */
+/** Turns that ended just before startup still count, since a hook call can start the monitor. */
 const BEFORE_START_MS = 10_000;
 /** The minimum interval between reads. */
 const THROTTLE_MS = 250;

@@ -30,7 +30,7 @@ export class Exporter {
   readonly #client: OtlpClient;
   readonly #spans: SpanFinder;
   readonly #checkpoint: string;
-  /** The end of the log when this collector started. */
+  /** The end of the log when this monitor started. */
   readonly #firstOffset: number;
   /** When the export to this URL was turned on, in milliseconds since 1970. */
   #since = Date.now();

@@ -21,7 +21,7 @@ export const otlpExportPlugin = definePlugin({
   async setup(host, values, { api, history, retention }) {
     const exporters: Exporter[] = [];
     for (const exportSettings of await loadExports(values)) {
-      // Loaded lazily, because few collectors export and protobufjs is slow to load.
+      // Loaded lazily, because few monitors export and protobufjs is slow to load.
       const { Exporter } = await import('./exporter.js');
       const exporter = new Exporter({ settings: exportSettings, history, logger: host.logger });
       retention?.keepAfter(() => exporter.readOffset());
@@ -45,9 +45,9 @@ export const otlpExportPlugin = definePlugin({
       },
     };
   },
-  async *doctor(_values, { collector }) {
-    if (collector === undefined) return;
-    const api = createClient({ ...collector, fetch: nodeFetch });
+  async *doctor(_values, { collector: monitor }) {
+    if (monitor === undefined) return;
+    const api = createClient({ ...monitor, fetch: nodeFetch });
     const response = await api.call('GET /api/otlp-export').catch(ignoreNotFound);
     for (const state of response?.signals ?? []) yield* diagnose(state);
   },

@@ -11,11 +11,11 @@ import { API } from '../core/index.js';
 import { findFreeUrl, isInstalled, isServed, serve, TailscaleError } from './tailscale.js';
 import { closeTunnel, TUNNEL } from './tunnel-file.js';
 
-/** Serves the collector on its owner's tailnet, controlled through `/api/tailscale`. */
+/** Serves the monitor on its owner's tailnet, controlled through `/api/tailscale`. */
 export const tailscalePlugin = definePlugin({
   name: 'tailscale',
   needs: { api: API, settings: SETTINGS },
-  doctor: ({ data }, { collector }) => checkTunnel(data, collector?.url),
+  doctor: ({ data }, { collector: monitor }) => checkTunnel(data, monitor?.url),
   async setup(host, values, { api, settings }) {
     const tunnelState = await host.state.open(TUNNEL);
     const enqueue = serial();
@@ -33,7 +33,7 @@ export const tailscalePlugin = definePlugin({
     async function close(): Promise<void> {
       const tunnel = tunnelState.value;
       if (tunnel === undefined) return;
-      // Once the setting is gone, the collector rejects the tunnel even if closing it fails.
+      // Once the setting is gone, the monitor rejects the tunnel even if closing it fails.
       await replaceUrl(tunnel.url);
       await closeTunnel(tunnel);
       await tunnelState.save(undefined);
@@ -82,10 +82,10 @@ function rethrowAsRouteError(error: unknown): never {
   throw isKnown ? new RouteError(409, error.code, error.message) : error;
 }
 
-async function* checkTunnel(data?: string, collectorUrl?: string): AsyncGenerator<Finding> {
+async function* checkTunnel(data?: string, monitorUrl?: string): AsyncGenerator<Finding> {
   const tunnel = data === undefined ? undefined : (await readState(data, TUNNEL)).value;
-  if (tunnel === undefined || collectorUrl === undefined) return;
-  const target = new URL(collectorUrl).origin;
+  if (tunnel === undefined || monitorUrl === undefined) return;
+  const target = new URL(monitorUrl).origin;
   if (await isServed({ url: tunnel.url, target }).catch(() => false)) {
     yield ok(`Tailscale serves aepkit at ${tunnel.url}`);
     return;

@@ -13,7 +13,7 @@ const STATUS = ['status', '--json', '--peers=false'];
 const PORTS = [443, 8443, 10_000];
 
 /**
- * Thrown if Tailscale can't serve the collector. The message says what to do.
+ * Thrown if Tailscale can't serve the monitor. The message says what to do.
  *
  * - `no-tailscale`: it isn't installed.
  * - `tailscale-failed`: it's disconnected or lacks permission, or its command failed.

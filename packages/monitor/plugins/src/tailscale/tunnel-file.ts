@@ -1,4 +1,4 @@
-// Tailscale keeps serving after the collector exits, so we record the tunnel to close it later.
+// Tailscale keeps serving after the monitor exits, so we record the tunnel to close it later.
 import { endpointSettings } from '@aepkit/config';
 import { loadSomeSettings, saveSettings } from '@aepkit/config/internal';
 import { standardSchema } from '@aepkit/model/api/server';
@@ -28,7 +28,7 @@ export async function closeTunnel(tunnel: Tunnel): Promise<void> {
 
 /**
  * Closes a data folder's tunnel, removes its URL from `public-url`, and returns that URL. Call this
- * when uninstalling, or Tailscale would expose the next program on the collector's port.
+ * when uninstalling, or Tailscale would expose the next program on the monitor's port.
  */
 export async function removeTunnel(
   data: string,

@@ -47,7 +47,7 @@ const ADVICE: Readonly<Record<number, string>> = {
  * Creates a client for the collector that an uplink sends to. Its methods reject with
  * {@link CentralError}, or with the error of `fetch`.
  *
- * @param id identity of this collector
+ * @param id identity of this monitor
  * @param closing aborts all requests when the uplink closes
  */
 export function createCentralClient(

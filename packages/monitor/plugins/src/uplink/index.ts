@@ -31,7 +31,7 @@ export const uplinkPlugin = definePlugin({
     if (uplink === undefined) return undefined;
 
     retention?.keepAfter(() => readSentOffset(history, uplink));
-    // Few collectors need this file, and its WebSocket client is slow to load.
+    // Few monitors need this file, and its WebSocket client is slow to load.
     const remote = uplink.acceptsDecisions ? await import('./remote-decisions.js') : undefined;
     const requests = (await remote?.readSentRequests(history, uplink)) ?? [];
     return {
@@ -59,9 +59,9 @@ export const uplinkPlugin = definePlugin({
       },
     };
   },
-  async *doctor(_values, { collector }) {
-    if (collector === undefined) return;
-    const api = createClient({ ...collector, fetch: nodeFetch });
+  async *doctor(_values, { collector: monitor }) {
+    if (monitor === undefined) return;
+    const api = createClient({ ...monitor, fetch: nodeFetch });
     const response = await api.call('GET /api/uplink', { check: 'now' }).catch(ignoreNotFound);
     const uplink = response?.uplink;
     if (!uplink) return;

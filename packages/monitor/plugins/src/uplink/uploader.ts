@@ -24,7 +24,7 @@ const CHECK_MS = 5000;
 
 export interface UploaderDeps {
   readonly settings: UplinkSettings;
-  /** Identity of this collector. */
+  /** Identity of this monitor. */
   readonly id: string;
   readonly history: Pick<
     History,

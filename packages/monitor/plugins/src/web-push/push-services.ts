@@ -1,5 +1,5 @@
-// The browser chooses the URL that the collector posts to. Without an allowlist, a stolen phone
-// could make the collector call any host on its network.
+// The browser chooses the URL that the monitor posts to. Without an allowlist, a stolen phone
+// could make the monitor call any host on its network.
 import { isLoopbackHost } from '@aepkit/access/internal';
 import { ConfigError } from '@aepkit/config';
 

@@ -40,7 +40,7 @@ export function createSessions(deps: Partial<SessionsDeps> = {}): Sessions {
     hub: { connect: () => ({ close: () => undefined }) as never },
     hookIngest: { add: () => Promise.resolve([]) },
     history: { events: () => [] as never },
-    instance: 'collector',
+    instance: 'monitor',
     markArmed: () => undefined,
     logger: SILENT_LOGGER,
     ...deps,

@@ -88,7 +88,7 @@ it('accepts a confirmation at the last moment', async () => {
   expect(await checking).toBeUndefined();
 });
 
-it('reports nothing if the collector stops during the wait', async () => {
+it('reports nothing if the monitor stops during the wait', async () => {
   const request = { ...CONFIRMED, outcome: 'sent' };
   const stopping = new AbortController();
   const checking = awaitConfirmation(fakeHistory([request]), DECISION, stopping.signal);

@@ -21,11 +21,11 @@ export async function startExport(settings: Settings, logger?: Logger) {
   const plugins = [apiPlugin, historyApiPlugin, retentionPlugin, otlpExportPlugin];
   const endpoint = await startPlugins(plugins, { settings, logger, store: historyStore });
   const { authorization = '' } = await endpoint.authorize('owner');
-  const collector = { url: endpoint.url, token: authorization.slice('Bearer '.length) };
+  const monitor = { url: endpoint.url, token: authorization.slice('Bearer '.length) };
   return {
     ...endpoint,
-    api: createClient(collector),
-    doctor: () => Array.fromAsync(otlpExportPlugin.doctor!({} as never, { collector })),
+    api: createClient(monitor),
+    doctor: () => Array.fromAsync(otlpExportPlugin.doctor!({} as never, { collector: monitor })),
   };
 }
 

@@ -113,9 +113,9 @@ async function storeAll(capture: string) {
   // Stopping stores the traces without waiting for more spans.
   await receiver.close();
 
-  await using collector = await startIngest({ data: dir.path, capture });
+  await using monitor = await startIngest({ data: dir.path, capture });
   return await Array.fromAsync(
-    collector.service(HISTORY)!.events(),
+    monitor.service(HISTORY)!.events(),
     ({ json }) => JSON.parse(json) as AepEvent,
   );
 }
@@ -164,7 +164,7 @@ it('stores the outcomes but no text at the level metadata', async () => {
 });
 
 it('ends a turn once, whichever batch has its failed request', async () => {
-  await using collector = await startIngest();
+  await using monitor = await startIngest();
   const build = (name: string) =>
     buildTrace(
       name,
@@ -172,14 +172,14 @@ it('ends a turn once, whichever batch has its failed request', async () => {
       { name: 'chat', attributes: { 'gen_ai.usage.input_tokens': 5 }, error: 'broke' },
     );
   const [early, late] = [build('early'), build('late')];
-  await send(collector, [early[1]!, late[0]!]);
-  await expect.poll(() => summarize(collector, 'late')).toMatchObject([{ turns: 1 }]);
-  await send(collector, [late[1]!, early[0]!]);
-  await expect.poll(() => summarize(collector, 'late')).toMatchObject([{ input: 5 }]);
+  await send(monitor, [early[1]!, late[0]!]);
+  await expect.poll(() => summarize(monitor, 'late')).toMatchObject([{ turns: 1 }]);
+  await send(monitor, [late[1]!, early[0]!]);
+  await expect.poll(() => summarize(monitor, 'late')).toMatchObject([{ input: 5 }]);
 
   const listRuns = async () => {
     const events = await Array.fromAsync(
-      collector.service(HISTORY)!.events(),
+      monitor.service(HISTORY)!.events(),
       ({ json }) => JSON.parse(json) as AepEvent,
     );
     return events
@@ -192,17 +192,17 @@ it('ends a turn once, whichever batch has its failed request', async () => {
 });
 
 it('counts a running turn that it has to evict, but no other traffic', async () => {
-  await using collector = await startIngest();
+  await using monitor = await startIngest();
   const [, call] = buildTrace('busy', { attributes: AGENT }, { attributes: TOOL });
   const queries = Array.from({ length: 10_000 }, (_, index) => ({
     ...call!,
     spanId: String(index).padStart(16, 'a'),
     attributes: {},
   }));
-  await send(collector, [...buildTrace('done', { attributes: AGENT }), call!, ...queries]);
+  await send(monitor, [...buildTrace('done', { attributes: AGENT }), call!, ...queries]);
 
-  expect(await summarize(collector, 'busy')).toMatchObject([{ turns: 1, calls: 1 }]);
-  expect(collector.host.ignored.list().filter(({ unit }) => unit === 'turn')).toMatchObject([
+  expect(await summarize(monitor, 'busy')).toMatchObject([{ turns: 1, calls: 1 }]);
+  expect(monitor.host.ignored.list().filter(({ unit }) => unit === 'turn')).toMatchObject([
     { origin: 'busy', count: 1, remedy: expect.any(String) },
   ]);
 });

@@ -21,26 +21,26 @@ export function startIngest(settings: object = {}): Promise<TestEndpoint> {
 
 /** Posts a body of traces, by default without a token. */
 export function post(
-  collector: TestEndpoint,
+  monitor: TestEndpoint,
   body: Uint8Array,
   encoding: Encoding = 'protobuf',
   { as = 'anonymous', headers }: CallOptions = {},
 ) {
   const all = { 'content-type': CONTENT_TYPES[encoding], ...headers };
-  return collector.call('POST /v1/traces', { as, body, headers: all });
+  return monitor.call('POST /v1/traces', { as, body, headers: all });
 }
 
-export const send = (collector: TestEndpoint, spans: Span[], options?: CallOptions) =>
-  post(collector, encodeTraces(spans, 'protobuf'), 'protobuf', options);
+export const send = (monitor: TestEndpoint, spans: Span[], options?: CallOptions) =>
+  post(monitor, encodeTraces(spans, 'protobuf'), 'protobuf', options);
 
-export async function connectAsOwner(collector: TestEndpoint) {
-  const { authorization = '' } = await collector.authorize('owner');
-  return createClient({ url: collector.url, token: authorization.slice('Bearer '.length) });
+export async function connectAsOwner(monitor: TestEndpoint) {
+  const { authorization = '' } = await monitor.authorize('owner');
+  return createClient({ url: monitor.url, token: authorization.slice('Bearer '.length) });
 }
 
 /** Returns what the API says about the sessions of an agent, in the form of `expected.json`. */
-export async function summarize(collector: TestEndpoint, agent: string) {
-  const api = await connectAsOwner(collector);
+export async function summarize(monitor: TestEndpoint, agent: string) {
+  const api = await connectAsOwner(monitor);
   const { sessions: all } = await api.call('GET /api/sessions');
   const summaries = all
     .filter((each) => each.agent === agent)

@@ -1,5 +1,5 @@
 // Adds a preview to a waiting call's record, and notes in its request where the whole call can be
-// seen. The collector only accepts "allow" from there.
+// seen. The monitor only accepts "allow" from there.
 import type { Capture, JsonObject } from '@aepkit/envelope';
 import { captureRank } from '@aepkit/envelope/internal';
 import {

@@ -9,7 +9,7 @@ import { type Capture, CAPTURES } from '@aepkit/envelope';
 import { isCapture } from '@aepkit/envelope/internal';
 import { createRedactor } from '@aepkit/redaction';
 
-/** Capture and redaction settings, from the collector or from a hook's environment. */
+/** Capture and redaction settings, from the monitor or from a hook's environment. */
 export interface CaptureSettings extends RedactionValues {
   /** A capture level, or `default`. Typed as a string because hooks don't validate it. */
   readonly capture: string;

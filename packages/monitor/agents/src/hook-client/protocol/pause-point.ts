@@ -1,4 +1,4 @@
-// A pause point is a hook at which the collector can stop an agent or make it wait. Ordinary calls
+// A pause point is a hook at which the monitor can stop an agent or make it wait. Ordinary calls
 // don't pay for this: the response carries a ticket only while the pause point is armed. The hook
 // command then sends the ticket back and waits for the verdict.
 //
@@ -10,7 +10,7 @@ export const TICKET_HEADER = 'aep-gate';
 
 /**
  * Exists in the hook folder while any pause point is armed, so that the hook still checks in if a
- * busy collector doesn't respond in time.
+ * busy monitor doesn't respond in time.
  */
 export const ARMED_FILE = 'closed-gates';
 
@@ -23,7 +23,7 @@ export const LISTEN_TYPE = 'application/vnd.aepkit.listen';
 /** The message type that ends a poll when its session ends or a newer poll replaces it. */
 export const RELEASED = 'released';
 
-/** How long the collector keeps a poll open. */
+/** How long the monitor keeps a poll open. */
 export const LISTEN_MS = 3_600_000;
 
 /** The response to a ticket. */

@@ -5,8 +5,8 @@ import { dataFolder, type UserEnvironment } from '@aepkit/config/internal/folder
 
 /**
  * The hook command sends its `challenge` in this header with `GET /hooks/{agent}`, and the
- * collector returns a 204 with the `response`. Only then is the call sent, on the same connection,
- * because another user could be listening on a stopped collector's port.
+ * monitor returns a 204 with the `response`. Only then is the call sent, on the same connection,
+ * because another user could be listening on a stopped monitor's port.
  */
 export const PROOF_HEADER = 'aep-proof';
 
@@ -17,7 +17,7 @@ export interface HookProof {
 }
 
 export interface HookProofOptions {
-  /** The collector's hook key, or an access token. */
+  /** The monitor's hook key, or an access token. */
   readonly secret: string;
   /** The `Host` header, which keeps a listener on another port from relaying the challenge. */
   readonly host: string;
@@ -25,17 +25,17 @@ export interface HookProofOptions {
   readonly nonce: string;
 }
 
-/** Returns 26 uppercase hex digits, since collectors require 26 digits or capital letters. */
+/** Returns 26 uppercase hex digits, since monitors require 26 digits or capital letters. */
 export function createProofNonce(): string {
   return randomBytes(13).toString('hex').toUpperCase();
 }
 
 /**
  * Computes a mutual proof of a secret that neither side sends. The hook command goes first: if the
- * collector responded to any challenge, strangers could brute-force its tokens offline.
+ * monitor responded to any challenge, strangers could brute-force its tokens offline.
  */
 export function createHookProof({ secret, host, nonce }: HookProofOptions): HookProof {
-  // A collector only stores a token's hash, so both sides use that as the HMAC key.
+  // A monitor only stores a token's hash, so both sides use that as the HMAC key.
   const hmacKey = secret.startsWith('sha256:')
     ? secret
     : `sha256:${createHash('sha256').update(secret).digest('hex')}`;
@@ -51,7 +51,7 @@ export function isSameProof(a: string, b: string): boolean {
   return bytesA.length === bytesB.length && timingSafeEqual(bytesA, bytesB);
 }
 
-/** Returns the private file where the collector on this port keeps its hook key while running. */
+/** Returns the private file where the monitor on this port keeps its hook key while running. */
 export function hookKeyFile({ port, protocol }: URL, environment?: UserEnvironment): string {
   // `port` is empty for the default port, in which case the file is named after the scheme.
   return join(dataFolder(environment), 'hook-keys', port === '' ? protocol.slice(0, -1) : port);
@@ -59,7 +59,7 @@ export function hookKeyFile({ port, protocol }: URL, environment?: UserEnvironme
 
 /**
  * Returns the file that stands in for a hook folder's socket, as on Windows. It has the same
- * content as {@link hookKeyFile}, including the collector's port.
+ * content as {@link hookKeyFile}, including the monitor's port.
  */
 export function folderHookKeyFile(folder: string): string {
   return join(folder, 'key');

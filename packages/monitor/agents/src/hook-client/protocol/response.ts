@@ -1,4 +1,4 @@
-/** The `held` value when the collector shuts down. The hook resends its request to the next one. */
+/** The `held` value when the monitor shuts down. The hook resends its request to the next one. */
 export const STOPPING = 'stopping';
 
 /**

@@ -1,8 +1,8 @@
 import { isLoopback } from '@aepkit/utils/http';
 
 /**
- * Returns the name of the spool folder for a collector's URL, which the hook command and the
- * collector must agree on. Loopback URLs with the same port and path share a name, such as
+ * Returns the name of the spool folder for a monitor's URL, which the hook command and the
+ * monitor must agree on. Loopback URLs with the same port and path share a name, such as
  * `local-8787`. Other names include the scheme and host too, but never credentials or a query.
  */
 export function targetName(url: URL): string {

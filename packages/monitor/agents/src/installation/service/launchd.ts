@@ -21,7 +21,7 @@ export function launchd({ home }: UserEnvironment): ServiceManager {
     encoding: 'utf8',
     log,
     quote,
-    // Agents wait for the collector, so `Interactive` keeps launchd from throttling it.
+    // Agents wait for the monitor, so `Interactive` keeps launchd from throttling it.
     describe: ({ node, main, env }) => `<?xml version="1.0" encoding="UTF-8"?>
 <plist version="1.0">
 <dict>

@@ -1,6 +1,6 @@
 export type CommandLine = readonly [program: string, ...args: string[]];
 
-/** The collector that a service runs. */
+/** The monitor that a service runs. */
 export interface ServiceProgram {
   /** The path of the Node executable. */
   readonly node: string;

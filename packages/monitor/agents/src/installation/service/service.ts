@@ -56,7 +56,7 @@ export class Service {
     home: homedir(),
   });
 
-  /** Call this when the collector starts. It does nothing outside the service. */
+  /** Call this when the monitor starts. It does nothing outside the service. */
   adaptProcess(): void {
     if (isServiceProcess()) this.#manager.adaptProcess?.();
   }
@@ -106,7 +106,7 @@ export class Service {
    * Installs a copy of aepkit and writes a service file for it. Follow this with
    * {@link Service.enable} or {@link Service.register}.
    *
-   * @param pathVariables additional path variables for the collector to inherit
+   * @param pathVariables additional path variables for the monitor to inherit
    * @throws {@link ServiceError} `no-manager`, `foreign-file`
    * @throws {@link InstallationError} `copy-failed`
    */
@@ -159,7 +159,7 @@ export class Service {
 
   /**
    * Stops the service and keeps it from starting at login. Windows has no graceful shutdown, so
-   * stop the collector first.
+   * stop the monitor first.
    */
   async disable(): Promise<void> {
     const { disable, isDisableAsync = false, query } = this.#manager;
@@ -183,7 +183,7 @@ export class Service {
   }
 
   /**
-   * Starts the service at future logins but not now, so a running collector can call this.
+   * Starts the service at future logins but not now, so a running monitor can call this.
    *
    * @throws {@link ServiceError} `command-failed`
    */
@@ -192,7 +192,7 @@ export class Service {
   }
 
   /**
-   * Removes the service without stopping it, so its own collector can call this.
+   * Removes the service without stopping it, so its own monitor can call this.
    *
    * @throws {@link ServiceError} `foreign-file`
    */

@@ -71,7 +71,7 @@ export function taskScheduler(user: UserEnvironment): ServiceManager {
 }
 
 /**
- * Returns the PowerShell script that runs the collector. Task Scheduler doesn't restart on exit
+ * Returns the PowerShell script that runs the monitor. Task Scheduler doesn't restart on exit
  * codes, so the script loops until a normal stop (0) or invalid settings (2).
  */
 function createScript({ node, main, env }: ServiceProgram, log: string): string {

@@ -6,24 +6,24 @@ import { lines } from '@aepkit/testkit/commands';
 import { needs, skipUnless } from '@aepkit/testkit/system';
 import { beforeEach, expect, it } from 'vitest';
 
-import { type Aep, aepIn, DATA, startCollector, type TestCollector } from '../../support.js';
+import { type Aep, aepIn, DATA, startMonitor, type TestMonitor } from '../../support.js';
 
 let home: TempDir;
 let aep: Aep;
-let collector: TestCollector;
+let monitor: TestMonitor;
 
 beforeEach(async () => {
   home = await tempDir();
   aep = aepIn(home.path);
-  collector = await startCollector(aep);
-  return () => collector.close().then(home.remove);
+  monitor = await startMonitor(aep);
+  return () => monitor.close().then(home.remove);
 });
 
 const run = (command: string) => aep.run(['access', ...command.split(' ')]);
 const create = async (flags: string): Promise<string> =>
   (await run(`create-token ${flags}`)).stdout.trim();
 const get = (path: string, token: string) =>
-  fetch(`${collector.url}${path}`, { headers: { authorization: `Bearer ${token}` } });
+  fetch(`${monitor.url}${path}`, { headers: { authorization: `Bearer ${token}` } });
 
 it('a created token works immediately, is stored as a hash, and loses its stream when it is revoked', async () => {
   needs('file modes');
@@ -79,7 +79,7 @@ it('a rotation is refused for an unknown name, another person, or without a new 
   expect(await readFile(home.file(DATA, 'tokens'), 'utf8')).toBe(text);
 });
 
-it('root does not change a token file that the running collector of another user could not read', async () => {
+it('root does not change a token file that the running monitor of another user could not read', async () => {
   skipUnless(process.getuid?.() === 0, 'needs root');
   await using data = await tempDir();
   await writeFile(data.file('tokens'), '', { mode: 0o600 });
@@ -104,7 +104,7 @@ it('aep has only the rights of a created token in AEP_TOKEN, although it finds t
 it('aep lists the senders, finds the sessions of a person, and moves them to a new token', async () => {
   const old = await create('kim-old --scope emit --person kim');
   await create('kim-new --scope emit observe --person kim --own-sessions');
-  await fetch(`${collector.url}/hooks/codex`, {
+  await fetch(`${monitor.url}/hooks/codex`, {
     method: 'POST',
     headers: { authorization: `Bearer ${old}`, 'content-type': 'application/json' },
     body: JSON.stringify({ session_id: 'of-kim', hook_event_name: 'SessionStart' }),

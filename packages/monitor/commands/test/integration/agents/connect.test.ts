@@ -143,7 +143,7 @@ describe('aep agents', () => {
     );
   });
 
-  it('status shows the hooks and their problems, and whether a collector answers', async () => {
+  it('status shows the hooks and their problems, and whether a monitor answers', async () => {
     await using home = await tempDir();
     const aep = aepIn(home.path);
     const none = await aep.run(['agents', 'list', 'claude-code'], {

@@ -7,7 +7,7 @@ import { startEndpoint } from '../../control/fake-agent.js';
 import { fakeApi } from '../../fake-api.js';
 import { createContext } from '../../support.js';
 
-describe.each(['collector', 'relay'] as const)('at a %s', (kind) => {
+describe.each(['monitor', 'relay'] as const)('at a %s', (kind) => {
   it('stop, pause and resume name the latest turn of a coding agent', async () => {
     await using endpoint = await startEndpoint(kind);
     const agent = endpoint.connectAgent('claude-code', 's1');
@@ -41,7 +41,7 @@ describe.each(['collector', 'relay'] as const)('at a %s', (kind) => {
 });
 
 it("stop sends nothing to a coding agent that hasn't started a turn", async () => {
-  await using endpoint = await startEndpoint('collector');
+  await using endpoint = await startEndpoint('monitor');
   const agent = endpoint.connectAgent('claude-code', 's');
   await agent.emit({ type: 'session.started' });
 
@@ -64,7 +64,7 @@ it("a command names the owner's turn, even if other senders report the same sess
 });
 
 it('the advice to repeat a stop names the same turn', async () => {
-  await using endpoint = await startEndpoint('collector');
+  await using endpoint = await startEndpoint('monitor');
   await endpoint.connectAgent('claude-code', 's').emit({ type: 'run.started', run: 'r' });
 
   const { code, stderr } = await endpoint.aep.run(['stop', 's', '--wait', '1']);
@@ -72,7 +72,7 @@ it('the advice to repeat a stop names the same turn', async () => {
 });
 
 it('resume unpauses a paused coding agent, and otherwise offers to reopen its session', async () => {
-  await using endpoint = await startEndpoint('collector');
+  await using endpoint = await startEndpoint('monitor');
   const agent = endpoint.connectAgent('claude-code', 's');
   await agent.emit({ type: 'run.started', run: 'r' });
 

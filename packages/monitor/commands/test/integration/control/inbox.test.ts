@@ -33,7 +33,7 @@ async function ask(agent: ReturnType<Endpoint['connectAgent']>, count: number): 
   );
 }
 
-describe.each(['collector', 'relay'] as const)('at a %s', (kind) => {
+describe.each(['monitor', 'relay'] as const)('at a %s', (kind) => {
   it('inbox lists open requests, oldest first, and leaves out closed ones and other sessions', async () => {
     await using endpoint = await startEndpoint(kind);
     const agent = endpoint.connectAgent('my-agent', 's');
@@ -88,7 +88,7 @@ it('inbox allow refuses an id that one source has used for two different request
 });
 
 it('inbox agrees with the page on which requests are open, and answers no other', async () => {
-  await using endpoint = await startEndpoint('collector');
+  await using endpoint = await startEndpoint('monitor');
   const agent = endpoint.connectAgent('my-agent', 's');
   // The history keeps only the latest 50 requests of a session open.
   const [dismissed = ''] = await ask(agent, 60);
@@ -101,14 +101,14 @@ it('inbox agrees with the page on which requests are open, and answers no other'
 });
 
 it('inbox lists more requests than fit one response', async () => {
-  await using endpoint = await startEndpoint('collector');
+  await using endpoint = await startEndpoint('monitor');
   for (const session of 'abcde') await ask(endpoint.connectAgent('my-agent', session), 41);
 
   expect(new Set(await listIds(endpoint)).size).toBe(205);
 });
 
 it('inbox withdraws its prompt while the agent is disconnected, and asks again afterwards', async () => {
-  await using endpoint = await startEndpoint('collector');
+  await using endpoint = await startEndpoint('monitor');
   const agent = endpoint.connectAgent('my-agent', 's');
   await ask(agent, 1);
   const running = endpoint.aep.start(['inbox', '--interactive', '--watch']);

@@ -13,10 +13,10 @@ import { buildSession, tempDir } from '@aepkit/testkit';
 import { lines } from '@aepkit/testkit/commands';
 import { afterAll, describe, expect, it } from 'vitest';
 
-import { aepIn, startCollector } from '../../support.js';
+import { aepIn, startMonitor } from '../../support.js';
 
 const data = await tempDir();
-const shared = await startCollector(aepIn(data.path), {
+const shared = await startMonitor(aepIn(data.path), {
   data: data.path,
   buffer: 3,
   'max-event-bytes': 2000,
@@ -26,7 +26,7 @@ const { url } = shared;
 afterAll(() => shared.close().then(data.remove));
 
 describe('aep history export', () => {
-  it('export filters by attribute and time, with a collector and with its data folder', async () => {
+  it('export filters by attribute and time, with a monitor and with its data folder', async () => {
     await using home = await tempDir();
     const aep = aepIn(home.path);
     const old = buildSession(3, { session: 'old', agent: 'x', time: '2020-05-05T00:00:00.000Z' });
@@ -163,7 +163,7 @@ describe('aep history import', () => {
     ).toEqual(events);
   });
 
-  it('import names the line of an Event that the collector rejects, and sends the lines around it', async () => {
+  it('import names the line of an Event that the monitor rejects, and sends the lines around it', async () => {
     await using home = await tempDir();
     const aep = aepIn(home.path);
     const events = buildSession(9, { session: 'around' }).map(({ json }) => json);
@@ -233,7 +233,7 @@ describe('aep history import', () => {
     expect([said.length, said.at(-1)]).toEqual([21, 'skipped 3 more files']);
   });
 
-  it('import names the file that it cannot read, or the collector that it cannot reach', async () => {
+  it('import names the file that it cannot read, or the monitor that it cannot reach', async () => {
     await using home = await tempDir();
     const aep = aepIn(home.path);
     const file = home.file('log.jsonl');

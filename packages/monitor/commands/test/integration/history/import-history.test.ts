@@ -11,7 +11,7 @@ import { lines } from '@aepkit/testkit/commands';
 import { expect, it } from 'vitest';
 
 import { importHistory, resultLines } from '../../../src/history/import-history.js';
-import { aepIn, createContext, startCollector } from '../../support.js';
+import { aepIn, createContext, startMonitor } from '../../support.js';
 
 const STOPPED = {
   state: 'stopped',
@@ -58,8 +58,8 @@ it('import --from says what it will store, imports past sessions once, adds text
     utimesSync(join(entry.parentPath, entry.name), time, time);
   }
   const aep = aepIn(home.path);
-  await using collector = await startCollector(aep, { data: home.file('data'), 'keep-days': 1 });
-  const env = { AEP_URL: collector.url, AEP_DATA: home.file('data') };
+  await using monitor = await startMonitor(aep, { data: home.file('data'), 'keep-days': 1 });
+  const env = { AEP_URL: monitor.url, AEP_DATA: home.file('data') };
   const runImport = (...flags: string[]) =>
     aep.run(['history', 'import', '--from', 'claude-code', ...flags], { env });
   const found = await runImport('--dry-run');

@@ -7,18 +7,18 @@ import { writeFiles } from '@aepkit/testkit/commands';
 import { needs, skipUnless } from '@aepkit/testkit/system';
 import { afterAll, expect, it } from 'vitest';
 
-import { aepIn, startCollector } from '../../support.js';
+import { aepIn, startMonitor } from '../../support.js';
 
 const home = await tempDir();
 const aep = aepIn(home.path);
-const collector = await startCollector(aep, { capture: 'redacted' });
+const monitor = await startMonitor(aep, { capture: 'redacted' });
 afterAll(async () => {
-  await collector.close();
+  await monitor.close();
   await home.remove();
 });
 
 async function run(...args: string[]): Promise<string> {
-  return (await aep.run(args, { env: { AEP_PORT: collector.port } })).stdout;
+  return (await aep.run(args, { env: { AEP_PORT: monitor.port } })).stdout;
 }
 
 const user = (content: unknown, members = {}) => ({

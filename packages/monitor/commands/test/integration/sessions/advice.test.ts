@@ -2,7 +2,7 @@ import { buildWire, type TempDir, tempDir } from '@aepkit/testkit';
 import { writeFiles } from '@aepkit/testkit/commands';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 
-import { aepIn, startCollector, type TestCollector } from '../../support.js';
+import { aepIn, startMonitor, type TestMonitor } from '../../support.js';
 
 const TIME = '2020-01-01T12:00:00Z';
 /** Older versions of Codex do not report the end of a turn. */
@@ -13,15 +13,14 @@ const TRANSCRIPT = [
 ].map((line) => `${JSON.stringify({ timestamp: TIME, ...line })}\n`);
 
 let home: TempDir;
-let collector: TestCollector;
+let monitor: TestMonitor;
 
-const aep = (...args: string[]) =>
-  aepIn(home.path).run(args, { env: { AEP_PORT: collector.port } });
+const aep = (...args: string[]) => aepIn(home.path).run(args, { env: { AEP_PORT: monitor.port } });
 
 beforeEach(async () => {
   home = await tempDir();
   await writeFiles(home, { '.codex/sessions/rollout-copied.jsonl': TRANSCRIPT.join('') });
-  collector = await startCollector(aepIn(home.path), {
+  monitor = await startMonitor(aepIn(home.path), {
     capture: 'redacted',
     uplink: 'http://127.0.0.1:2',
   });
@@ -32,7 +31,7 @@ beforeEach(async () => {
         buildWire({ session: 'bare', run: 'r', time: TIME, type, data, seq }).json,
     )
     .join('\n');
-  await fetch(`${collector.url}/events`, {
+  await fetch(`${monitor.url}/events`, {
     method: 'POST',
     body,
     headers: { 'content-type': 'application/x-ndjson', 'aep-version': '0.1' },
@@ -40,7 +39,7 @@ beforeEach(async () => {
 });
 
 afterEach(async () => {
-  await collector.close();
+  await monitor.close();
   await home.remove();
 });
 
@@ -73,7 +72,7 @@ it('a fresh copy of an old transcript is new only once, and search then needs no
   expect((await aep('search', 'zebra')).stderr).toBe('No results. Try fewer words.\n');
 });
 
-it('doctor reports that the collector of the team is down', async () => {
+it('doctor reports that the monitor of the team is down', async () => {
   expect((await aep('doctor')).stdout).toMatch(
     /^problem +uplink +cannot send to http:\/\/127.0.0.1:2/m,
   );

@@ -24,7 +24,7 @@ import {
   toEvents,
 } from '../../../../agents/test/recorded.js';
 import { createHistoryServer } from '../../../src/mcp/index.js';
-import { aepIn, startCollector } from '../../support.js';
+import { aepIn, startMonitor } from '../../support.js';
 
 /** Returns the Events of each recorded session, from hooks and from transcripts. */
 async function listRecordings(agent: RecordedAgent): Promise<AepEvent[][]> {
@@ -64,15 +64,15 @@ async function connectMcp(client: Client) {
 async function start() {
   const home = await tempDir();
   const aep = aepIn(home.path);
-  const collector = await startCollector(aep, { capture: 'full', data: home.file('data') });
+  const monitor = await startMonitor(aep, { capture: 'full', data: home.file('data') });
   onTestFinished(async () => {
-    await collector.close();
+    await monitor.close();
     await home.remove();
   });
   const { token } = (await proveOwner(home.file('data/owner-token')))!;
-  const api = createClient({ url: collector.url, token });
+  const api = createClient({ url: monitor.url, token });
   const mcp = await connectMcp(api);
-  const env = { AEP_URL: collector.url, AEP_DATA: home.file('data') };
+  const env = { AEP_URL: monitor.url, AEP_DATA: home.file('data') };
 
   /** Stores a session under a new name, and returns its row in the list, if it gets one. */
   async function store(events: readonly AepEvent[]): Promise<Session | undefined> {
@@ -86,7 +86,7 @@ async function start() {
       'aep-version': '0.1',
       authorization: `Bearer ${token}`,
     };
-    const response = await fetch(`${collector.url}/events`, {
+    const response = await fetch(`${monitor.url}/events`, {
       method: 'POST',
       headers,
       body: lines.join('\n'),

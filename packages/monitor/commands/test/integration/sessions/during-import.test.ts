@@ -7,15 +7,15 @@ import { ownerTokenFile } from '@aepkit/history/storage/data-folder';
 import { tempDir } from '@aepkit/testkit';
 import { expect, it } from 'vitest';
 
-import { aepIn, DATA, postEvents, startCollector } from '../../support.js';
+import { aepIn, DATA, postEvents, startMonitor } from '../../support.js';
 
 const NOTE = 'Importing history, about 3m left. Results and totals are still incomplete.';
 
 it('commands with totals say that these are incomplete until an import ends', async () => {
   await using home = await tempDir();
   const aep = aepIn(home.path);
-  await using collector = await startCollector(aep);
-  await postEvents(collector, [{ type: 'run.started', data: { prompt: 'Fix the prices' } }]);
+  await using monitor = await startMonitor(aep);
+  await postEvents(monitor, [{ type: 'run.started', data: { prompt: 'Fix the prices' } }]);
   const owner = await proveOwner(ownerTokenFile(home.file(DATA)));
 
   // A real import would be over before the commands could look.
@@ -24,7 +24,7 @@ it('commands with totals say that these are incomplete until an import ends', as
     response.setHeader('content-type', 'application/json');
     if (url === '/api/import') return void response.end(JSON.stringify({ import: progress }));
     const headers = { authorization: `Bearer ${owner?.token}` };
-    request(new URL(url, collector.url), { headers }, (real) => {
+    request(new URL(url, monitor.url), { headers }, (real) => {
       real.pipe(response.writeHead(real.statusCode!));
     }).end();
   });

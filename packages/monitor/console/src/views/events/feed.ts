@@ -1,4 +1,4 @@
-// Tails the collector's log. The shared change stream signals when the log has grown, so this view
+// Tails the monitor's log. The shared change stream signals when the log has grown, so this view
 // doesn't need to poll or open its own connection.
 import { type AepEvent, dedupeKey } from '@aepkit/envelope';
 import { useMemo } from 'preact/hooks';

@@ -26,7 +26,7 @@ export function usePoll<Name extends 'GET /api/ignored' | 'GET /api/connections'
   return data;
 }
 
-/** Returns what the collector hasn't stored, most recent first, since the list was cleared. */
+/** Returns what the monitor hasn't stored, most recent first, since the list was cleared. */
 export function useRefusals(isPaused = false): readonly IgnoredTotal[] {
   const totals = usePoll('GET /api/ignored', isPaused)?.ignored ?? [];
   return totals.filter(({ at }) => at > preferences.value.refusalsClearedAt);

@@ -23,7 +23,7 @@ const DIALOGS = { Stop: StopDialog, Resume: StopDialog, Reply: ReplyDialog };
 type Action = keyof typeof DIALOGS;
 
 function getAction({ agent, state, inferred, sender, phase }: Session): Action | undefined {
-  // Only the owner's sessions run on the collector's machine.
+  // Only the owner's sessions run on the monitor's machine.
   const agentInfo = sender === OWNER ? agents.value.get(agent) : undefined;
   if (state === 'working' && agentInfo?.canStop) {
     return phase?.name === 'paused' ? 'Resume' : 'Stop';
@@ -32,9 +32,7 @@ function getAction({ agent, state, inferred, sender, phase }: Session): Action |
   return isIdle && agentInfo ? 'Reply' : undefined;
 }
 
-/**
- * Asks the collector before offering Reply. Phones skip the check, since they hide these buttons.
- */
+/** Asks the monitor before offering Reply. Phones skip the check, since they hide these buttons. */
 function useRowAction(session: Session): Action | undefined {
   const { sessionId, lastAt } = session;
   const action = getAction(session);

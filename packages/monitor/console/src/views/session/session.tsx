@@ -21,7 +21,7 @@ import { MAX_CHANGED_FILES } from './shared/tab.js';
 
 const Changes = lazy(async () => (await import('./changes/changes.js')).Changes);
 
-/** The collector reports a busy session up to four times a second. */
+/** The monitor reports a busy session up to four times a second. */
 const RELOAD_MS = 500;
 const TABS = ['conversation', 'changes'] as const;
 type Tab = (typeof TABS)[number];

@@ -1,4 +1,4 @@
-// The demo has no collector to configure, so it only offers the browser preferences.
+// The demo has no monitor to configure, so it only offers the browser preferences.
 import './settings.css';
 
 import { PageHeader } from '../../shell/page.js';

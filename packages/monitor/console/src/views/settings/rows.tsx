@@ -124,7 +124,7 @@ export function Switch({ isOn, disabledReason, onChange, ...row }: SwitchProps) 
 }
 
 interface SettingProps extends RowProps {
-  /** The setting's name. The row is hidden if the collector doesn't have it. */
+  /** The setting's name. The row is hidden if the monitor doesn't have it. */
   readonly setting: string;
 }
 
@@ -230,7 +230,7 @@ function formatValue({ value }: SettingState): string {
   return value !== null && typeof value === 'object' ? value.join(', ') : String(value ?? '');
 }
 
-/** Passes invalid numbers through as text, so that the collector reports the validation error. */
+/** Passes invalid numbers through as text, so that the monitor reports the validation error. */
 function parseValue(draft: string, { value }: SettingState): SettingState['value'] {
   const text = draft.trim();
   if (text === '') return null;

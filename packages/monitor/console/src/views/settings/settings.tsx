@@ -1,4 +1,4 @@
-// The Settings view. Only the owner's browser can change the collector's settings.
+// The Settings view. Only the owner's browser can change the monitor's settings.
 import './settings.css';
 
 import { aep } from '../../data/aep-command.js';
@@ -17,7 +17,7 @@ import { Privacy } from './privacy.js';
 import { Card, SettingField } from './rows.js';
 import { loadSettings } from './values.js';
 
-/** Each tab has a part for the collector's owner, and some have one for any browser. */
+/** Each tab has a part for the monitor's owner, and some have one for any browser. */
 const CONTENTS = {
   agents: { Owner: Agents },
   notifications: { Browser: BrowserNotifications, Owner: Notifications },

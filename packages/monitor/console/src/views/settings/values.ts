@@ -1,4 +1,4 @@
-// The collector's settings. All rows share one copy of them.
+// The monitor's settings. All rows share one copy of them.
 import type { SettingState } from '@aepkit/model/api';
 import type { Input } from '@aepkit/model/api/client';
 import { signal } from '@preact/signals';

@@ -51,7 +51,7 @@ export function toAgentStep({ agent, title, file }: AgentSetup): Step {
   };
 }
 
-/** Builds the plan, leaving out any steps that this collector doesn't support. */
+/** Builds the plan, leaving out any steps that this monitor doesn't support. */
 export async function loadPlan(): Promise<Plan> {
   const [{ agents }, transcripts, service, command] = await Promise.all([
     api.call('GET /api/setup'),

@@ -1,4 +1,4 @@
-// Every test gets its own home folder, collector and browser context. Only the browser process is
+// Every test gets its own home folder, monitor and browser context. Only the browser process is
 // shared, by the tests of one file.
 import { type TempDir, tempDir } from '@aepkit/testkit';
 import { launchBrowser } from '@aepkit/testkit/browser';
@@ -6,13 +6,13 @@ import { stubHome } from '@aepkit/testkit/system';
 import type { Browser, BrowserContext, Page } from 'playwright-core';
 import { test, vi } from 'vitest';
 
-import { TestCollector } from './collector.js';
+import { TestMonitor } from './monitor.js';
 
 interface Fixtures {
   browser: Browser;
   /** The user's home folder, with the settings of aepkit and of the agents. */
   home: TempDir;
-  collector: TestCollector;
+  monitor: TestMonitor;
   /** Opens a blank tab in a new browser context, which has no key yet. */
   newPage: () => Promise<Page>;
   /** A blank tab. */
@@ -53,9 +53,9 @@ export const it = test.extend<Fixtures>({
     vi.unstubAllEnvs();
   },
 
-  async collector({ home }, use) {
-    await using collector = await TestCollector.start(home);
-    await use(collector);
+  async monitor({ home }, use) {
+    await using monitor = await TestMonitor.start(home);
+    await use(monitor);
   },
 
   async newPage({ browser }, use) {
@@ -78,16 +78,16 @@ export const it = test.extend<Fixtures>({
     await page.unrouteAll({ behavior: 'ignoreErrors' });
   },
 
-  async open({ collector, page }, use) {
+  async open({ monitor, page }, use) {
     let hasKey = false;
     await use(async (path = '/') => {
-      const code = hasKey ? '' : new URL(await collector.signInAddress()).hash;
+      const code = hasKey ? '' : new URL(await monitor.signInAddress()).hash;
       hasKey = true;
-      await page.goto(collector.url + path + code);
+      await page.goto(monitor.url + path + code);
     });
   },
 
-  async problems({ collector, page }, use) {
+  async problems({ monitor, page }, use) {
     const problems: string[] = [];
     page.on('pageerror', ({ message }) => problems.push(message));
     page.on('console', (message) => {
@@ -95,7 +95,7 @@ export const it = test.extend<Fixtures>({
     });
     page.on('request', (request) => {
       const url = request.url();
-      if (!url.startsWith(collector.url) && !url.startsWith('blob:')) problems.push(url);
+      if (!url.startsWith(monitor.url) && !url.startsWith('blob:')) problems.push(url);
     });
     await page.addInitScript(
       `addEventListener('securitypolicyviolation', (event) => console.error(event.violatedDirective))`,

@@ -71,7 +71,7 @@ export async function assumeConnected(page: Page): Promise<void> {
       const body = (await response.text()).replaceAll(/"disabledReason":"[^"]*",/g, '');
       await route.fulfill({ response, body });
     } catch {
-      // The collector is restarting, or the tab has closed.
+      // The monitor is restarting, or the tab has closed.
       await route.abort().catch(() => undefined);
     }
   });

@@ -1,8 +1,8 @@
 import { createSampleWork } from '../../../scripts/sample-work.mjs';
-import type { TestCollector } from './collector.js';
+import type { TestMonitor } from './monitor.js';
 
 /** Imports one session of the sample work, and returns its path in the page. */
-export async function importSample(collector: TestCollector, session: string): Promise<string> {
-  await collector.import(createSampleWork().filter((event) => event.session === session));
-  return `/s/${await collector.idOf(session)}`;
+export async function importSample(monitor: TestMonitor, session: string): Promise<string> {
+  await monitor.import(createSampleWork().filter((event) => event.session === session));
+  return `/s/${await monitor.idOf(session)}`;
 }

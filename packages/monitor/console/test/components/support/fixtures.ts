@@ -19,7 +19,7 @@ type Route = keyof Routes;
 export const isPaired = signal(true);
 
 /** Stands in for the API. A read without a response stays in flight, and a write succeeds. */
-export class FakeCollector {
+export class FakeMonitor {
   /** Every request so far that wasn't a GET, with its input. */
   readonly writes: [route: string, input: unknown][] = [];
   readonly #responses = new Map<string, unknown>();
@@ -44,8 +44,8 @@ export class FakeCollector {
 }
 
 /** A test of a page that is connected, has a key, and knows Claude Code. */
-export const it = test.extend<{ collector: FakeCollector }>({
-  collector: [
+export const it = test.extend<{ monitor: FakeMonitor }>({
+  monitor: [
     // eslint-disable-next-line no-empty-pattern -- vitest reads a fixture's dependencies from it
     async ({}, use) => {
       vi.useFakeTimers({ now: NOW });
@@ -60,15 +60,15 @@ export const it = test.extend<{ collector: FakeCollector }>({
       }
       settingStates.value = {};
 
-      const collector = new FakeCollector();
+      const monitor = new FakeMonitor();
       setSource({
-        call: collector.call as Source['call'],
+        call: monitor.call as Source['call'],
         send: () => new Promise(() => undefined),
         isPaired: () => isPaired.value,
         name: () => 'test',
         isOutdated: () => Promise.resolve(false),
       });
-      await use(collector);
+      await use(monitor);
 
       await act(() => render(null, document.body));
       vi.useRealTimers().restoreAllMocks().unstubAllGlobals();

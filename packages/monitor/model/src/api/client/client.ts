@@ -39,7 +39,7 @@ export type Fetch<R extends FetchResponse = FetchResponse> = (
 
 export interface ClientOptions<R extends FetchResponse = Response> {
   /**
-   * The collector's base URL.
+   * The monitor's base URL.
    *
    * @defaultValue the page's origin
    */
@@ -109,7 +109,7 @@ export function toApiError(status: number, body: unknown): ApiError {
 }
 
 /**
- * Creates a client for the routes of a collector. For other routes, pass the type of their table.
+ * Creates a client for the routes of a monitor. For other routes, pass the type of their table.
  *
  * @example
  * ```ts

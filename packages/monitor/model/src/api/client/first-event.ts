@@ -3,7 +3,7 @@
  * back whole without a token. The shell fills in the time, which gives a later run its own id and
  * position. A session has only one sender, so this one must differ from the startup message's.
  *
- * @param url the collector's base URL, ending in a slash
+ * @param url the monitor's base URL, ending in a slash
  */
 export function firstEventCommand(url: string): string {
   const event = [

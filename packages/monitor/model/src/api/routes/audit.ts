@@ -9,7 +9,7 @@ const AUDIT_ENTRY = Type.Object({
   by: Type.String(),
   text: Type.String(),
 });
-/** A change to the collector, or a rejected attempt. `by` and `text` are human-readable. */
+/** A change to the monitor, or a rejected attempt. `by` and `text` are human-readable. */
 export type AuditEntry = Data<typeof AUDIT_ENTRY>;
 
 export const AUDIT_ROUTES = routeTable(

@@ -28,7 +28,7 @@ const LIMITS = Type.Object({
   agents: Type.Array(AGENT_LIMITS),
   sessions: Type.Array(SESSION_GAUGES),
 });
-/** Everything reported by the agents on the collector's machine. */
+/** Everything reported by the agents on the monitor's machine. */
 export type Limits = Data<typeof LIMITS>;
 
 export const LIMIT_ROUTES = routeTable(

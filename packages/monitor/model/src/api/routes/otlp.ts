@@ -14,7 +14,7 @@ const OTLP_EXPORT_STATE = Type.Object({
 });
 /**
  * The export status of one signal. `waiting` counts Events not yet exported. `sent` and `rejected`
- * count spans or log records since the collector started. `error` is from the last attempt.
+ * count spans or log records since the monitor started. `error` is from the last attempt.
  */
 export type OtlpExportState = Data<typeof OTLP_EXPORT_STATE>;
 

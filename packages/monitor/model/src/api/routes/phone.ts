@@ -1,10 +1,10 @@
-// How a phone reaches the collector, and how the collector reaches the phone.
+// How a phone reaches the monitor, and how the monitor reaches the phone.
 import * as Type from 'typebox';
 
 import { defineRoute, routeTable } from '../contract.js';
 import { CONTENT, EMPTY, METADATA } from '../schema.js';
 
-/** `url` is the address at which Tailscale serves this collector, or null. */
+/** `url` is the address at which Tailscale serves this monitor, or null. */
 const TAILSCALE = Type.Object({ installed: Type.Boolean(), url: CONTENT });
 
 export const PHONE_ROUTES = routeTable(

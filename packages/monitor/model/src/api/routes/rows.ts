@@ -150,7 +150,7 @@ export const REQUEST = Type.Object(
 /**
  * An agent's permission prompt or question, with truncated text. A decision is `sent` until the
  * agent confirms it (`answered`) or 30 seconds pass (`unconfirmed`). `approver` is the sender that
- * the collector verified, whereas `decidedBy` is just the name that the Event claims.
+ * the monitor verified, whereas `decidedBy` is just the name that the Event claims.
  */
 export type Request = Data<typeof REQUEST>;
 

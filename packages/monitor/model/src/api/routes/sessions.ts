@@ -104,7 +104,7 @@ export const SESSION = Type.Object(
 /**
  * A session, as lists and detail views show it.
  *
- * - `sessionId` is its number in this collector, while `source` and `session` come from its Events.
+ * - `sessionId` is its number in this monitor, while `source` and `session` come from its Events.
  *   `lastType` is the type of the last Event to arrive.
  * - `sender` owns it, and is `owner`, a token name, `anonymous` or `unknown`.
  * - `project` is the root of its Git repository (or just its folder), and `worktree` the root of
@@ -137,7 +137,7 @@ const SESSION_LIST = Type.Object({
   next: Type.Optional(METADATA),
 });
 /**
- * A page of sessions, with the collector's time and revision. `total` covers all pages, and
+ * A page of sessions, with the monitor's time and revision. `total` covers all pages, and
  * `rebuilding` counts the sessions that are still missing after an upgrade.
  */
 export type SessionList = Data<typeof SESSION_LIST>;

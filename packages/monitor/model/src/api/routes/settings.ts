@@ -1,4 +1,4 @@
-// The settings that the owner can change while the collector runs.
+// The settings that the owner can change while the monitor runs.
 import * as Type from 'typebox';
 
 import { defineRoute, routeTable } from '../contract.js';

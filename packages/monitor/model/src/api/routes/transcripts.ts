@@ -36,7 +36,7 @@ const TRANSCRIPTS = Type.Object({
 });
 /**
  * Transcripts available for import. `capture` determines what an import stores. `keepsUp` means
- * that the collector continues to import new sessions (the `keep-importing` setting).
+ * that the monitor continues to import new sessions (the `keep-importing` setting).
  */
 export type Transcripts = Data<typeof TRANSCRIPTS>;
 
@@ -86,7 +86,7 @@ const IMPORT_PROGRESS = Type.Object({
   unknownVersions: Type.Array(Type.String()),
 });
 /**
- * An import's progress. After a failure, the Events so far stay stored, and the collector retries
+ * An import's progress. After a failure, the Events so far stay stored, and the monitor retries
  * until the import is stopped.
  *
  * - `filesDone`, `bytesDone`: fully imported, by this run or an earlier one.

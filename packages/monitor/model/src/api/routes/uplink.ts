@@ -1,4 +1,4 @@
-// An uplink sends the history of one collector to a central collector.
+// An uplink sends the history of one monitor to a central collector.
 import * as Type from 'typebox';
 
 import { defineRoute, routeTable } from '../contract.js';

@@ -12,7 +12,7 @@ import { appendAudit, type NewAuditEntry, readAudit } from './log.js';
 /** Rejections are logged at most this often per route. */
 const REJECTION_MS = 60_000;
 
-/** Logs changes to the collector and rejected attempts, and serves `GET /api/audit`. */
+/** Logs changes to the monitor and rejected attempts, and serves `GET /api/audit`. */
 export const auditPlugin = definePlugin({
   name: 'audit',
   needs: { api: API, onCall: API_CALLS, onRejected: ROUTE_REJECTIONS, data: DATA_FOLDER },

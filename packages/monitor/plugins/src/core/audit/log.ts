@@ -1,4 +1,4 @@
-// Both the collector and `aep` append to the audit log, since some commands work on their own.
+// Both the monitor and `aep` append to the audit log, since some commands work on their own.
 import { appendFile, constants, readFile, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 

@@ -3,9 +3,7 @@ import { resolveBelow, responseObject } from '@aepkit/utils/http';
 
 const TIMEOUT_MS = 5000;
 
-/**
- * Returns the page's URL with a one-time pairing code. Rejects if the collector doesn't respond.
- */
+/** Returns the page's URL with a one-time pairing code. Rejects if the monitor doesn't respond. */
 export async function pageAddress({
   url,
   token,

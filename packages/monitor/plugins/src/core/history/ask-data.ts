@@ -21,8 +21,8 @@ const CATCH_UP_MS = 60_000;
 const OWNER: Principal = { name: 'owner', scopes: new Set(['observe']), authenticated: true };
 
 /**
- * Serves a GET request for sessions, search or usage straight from a data folder, as its collector
- * would. It takes no lock, so a collector can start in the meantime.
+ * Serves a GET request for sessions, search or usage straight from a data folder, as its monitor
+ * would. It takes no lock, so a monitor can start in the meantime.
  *
  * @param customPrices the `prices` setting
  * @throws {@link EndpointError} `data-unusable` if the history can't be opened.
@@ -44,7 +44,7 @@ export async function askData(
   const history: CatalogReader = {
     ...store,
     catalog: new SessionCatalog(store, prices, ADAPTERS),
-    // No collector rebuilds the older sessions in the background.
+    // No monitor rebuilds the older sessions in the background.
     caughtUp: (part) => store.caughtUp(part === 'recent' ? 'rows' : part),
   };
   const app = createApp(mapHistoryError);

@@ -3,9 +3,12 @@ import { createClient } from '@aepkit/model/api/client';
 import { nodeFetch } from '@aepkit/model/api/node';
 import { type DoctorContext, type Finding, ok, warning } from '@aepkit/plugin/doctor';
 
-/** Checks this machine's clock against the collector (if it responds) and the latest Events. */
-export async function* checkClock({ collector, remote }: DoctorContext): AsyncGenerator<Finding> {
-  const target = remote ?? collector;
+/** Checks this machine's clock against the monitor (if it responds) and the latest Events. */
+export async function* checkClock({
+  collector: monitor,
+  remote,
+}: DoctorContext): AsyncGenerator<Finding> {
+  const target = remote ?? monitor;
   if (target === undefined) return;
   const api = createClient({ ...target, fetch: nodeFetch });
   const page = await api.call('GET /api/sessions', { limit: 50 }).catch(() => undefined);

@@ -1,5 +1,5 @@
 // Imports NDJSON Events, for `aep history import FILE` and for uplinks, which forward another
-// collector's history to this one. Each uplink's progress is stored in a checkpoint.
+// monitor's history to this one. Each uplink's progress is stored in a checkpoint.
 import { AsyncLocalStorage } from 'node:async_hooks';
 
 import type { Principal } from '@aepkit/access';
@@ -23,13 +23,13 @@ import { RouteError } from '@aepkit/utils/http';
 import { Hono } from 'hono';
 
 /**
- * An uplink request header, `<id> <after> <through>`: the body holds collector `id`'s Events with
+ * An uplink request header, `<id> <after> <through>`: the body holds monitor `id`'s Events with
  * `after < offset <= through`.
  */
 export const UPLINK_HEADER = 'aep-uplink';
 
 /**
- * An uplink request header, with any value, for Events whose sender the uplink's collector doesn't
+ * An uplink request header, with any value, for Events whose sender the uplink's monitor doesn't
  * trust. They stay untrusted here too.
  */
 export const KEYLESS_HEADER = 'aep-keyless';
@@ -165,7 +165,7 @@ function assertMayImportCommands(events: readonly WireEvent[], sender: Principal
   }
 }
 
-/** The range of the sending collector's log that a batch covers. */
+/** The range of the sending monitor's log that a batch covers. */
 interface UplinkRange {
   /** The checkpoint that records how much has been received. */
   readonly checkpoint: string;

@@ -61,7 +61,7 @@ const UNLISTED = [
   'claude-sonnet-5-6 like=claude-sonnet-5-5',
 ];
 
-/** Loads the collector's cost estimator. */
+/** Loads the monitor's cost estimator. */
 export type Prices = () => Promise<EstimateCost>;
 
 /**

@@ -13,7 +13,7 @@ import { listRoute } from './sessions/list-route.js';
 import { searchRoute } from './sessions/search-route.js';
 import { usageRoute } from './usage-route.js';
 
-/** Adds the routes that also work on a data folder without a collector. */
+/** Adds the routes that also work on a data folder without a monitor. */
 export function readingRoutes(
   api: AddRoute,
   history: CatalogReader,

@@ -1,4 +1,4 @@
-// Runs the history routes without a collector, for the in-browser demo.
+// Runs the history routes without a monitor, for the in-browser demo.
 import type { History } from '@aepkit/history';
 import type { MemoryHistory } from '@aepkit/history/memory';
 import type { AddRoute } from '@aepkit/model/api/server';

@@ -12,7 +12,7 @@ import { API } from '../api/index.js';
 const MAX_CONNECTIONS = 100;
 
 /**
- * Serves what the collector has ignored or rejected, to the page and to `aep doctor`, and who is
+ * Serves what the monitor has ignored or rejected, to the page and to `aep doctor`, and who is
  * connected. Both routes cover all senders, so neither admits a restricted token.
  */
 export const ignoredPlugin = definePlugin({
@@ -49,9 +49,9 @@ export const ignoredPlugin = definePlugin({
   },
 });
 
-async function* checkIgnored({ collector }: DoctorContext): AsyncGenerator<Finding> {
-  if (collector === undefined) return;
-  const api = createClient({ ...collector, fetch: nodeFetch });
+async function* checkIgnored({ collector: monitor }: DoctorContext): AsyncGenerator<Finding> {
+  if (monitor === undefined) return;
+  const api = createClient({ ...monitor, fetch: nodeFetch });
   const response = await api.call('GET /api/ignored').catch(ignoreNotFound);
   if (response === undefined) return;
   if (response.ignored.length === 0) yield ok('no input was ignored or rejected recently');

@@ -16,7 +16,7 @@ import { SERVICE_WORKERS } from '@aepkit/plugin/internal';
 import type { Context } from 'hono';
 import { getMimeType } from 'hono/utils/mime';
 
-/** Agent text can be hostile, so the page only runs its own scripts and talks to the collector. */
+/** Agent text can be hostile, so the page only runs its own scripts and talks to the monitor. */
 const POLICY = [
   "default-src 'none'",
   "script-src 'self'",

@@ -34,7 +34,7 @@ export async function readLastUse(history: History): Promise<number> {
 interface ReadOptions {
   /** How long sessions are kept, or Infinity. */
   readonly keepMs: number;
-  /** Result of {@link readLastUse}, from before this collector stored anything. */
+  /** Result of {@link readLastUse}, from before this monitor stored anything. */
   readonly lastUse: number;
   /** Whether a person has confirmed the date. */
   readonly isConfirmed: boolean;

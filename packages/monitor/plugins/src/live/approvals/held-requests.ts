@@ -1,5 +1,5 @@
 // A hold only lives in memory, but its request is in the history. These functions look the request
-// up again when a hook command reconnects, the collector restarts, or a decision gets lost.
+// up again when a hook command reconnects, the monitor restarts, or a decision gets lost.
 import { hash } from 'node:crypto';
 
 import {
@@ -29,7 +29,7 @@ export function digestInput(record: HookRecord): string {
 
 /**
  * Returns whether a call asks for the same thing as a stored request. Redacted parts match
- * anything, because a restarted collector may no longer recognize the secret in the call.
+ * anything, because a restarted monitor may no longer recognize the secret in the call.
  */
 export function fitsRequest(record: HookRecord, request: AepEvent): boolean {
   // A symlink has appeared since, which the notifications that offer Allow don't mention.
@@ -56,8 +56,8 @@ function readPrompt({ events }: HookRecord): string | undefined {
 }
 
 /**
- * Tags a record's request with the collector that holds it. A central collector also stores other
- * collectors' requests, and must leave those alone.
+ * Tags a record's request with the monitor that holds it. A central collector also stores other
+ * monitors' requests, and must leave those alone.
  */
 export function markAsHeld(record: HookRecord, instance: string): HookRecord {
   const events = record.events.map((event) =>
@@ -113,7 +113,7 @@ export async function* readOpenRequests(
   }
 }
 
-/** Yields the session of each open request that this collector was holding. */
+/** Yields the session of each open request that this monitor was holding. */
 export async function* findHoldingSessions(
   history: RequestHistory,
   instance: string,

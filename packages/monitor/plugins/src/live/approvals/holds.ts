@@ -1,7 +1,7 @@
 // A held request goes through these states:
 //
 //     waiting → decided → gone, once the ack is stored
-//     waiting → detached, when its hook command disconnects or the collector restarts
+//     waiting → detached, when its hook command disconnects or the monitor restarts
 //     detached → waiting, if the command reconnects in time. Otherwise the request is closed
 import { type Decision, findRequestEnd, type Observation } from '@aepkit/adapters/kit';
 import { STOPPING } from '@aepkit/agents/hook-client/protocol';
@@ -35,7 +35,7 @@ const RECONNECT_AFTER_START_MS = 5000;
 export interface ApprovalResult {
   /**
    * `expired`: the agent asks in its own terminal. `released`: it has continued without our
-   * decision. `stopping`: the hook command can reconnect to the next collector.
+   * decision. `stopping`: the hook command can reconnect to the next monitor.
    */
   readonly outcome: 'answered' | 'expired' | 'released' | typeof STOPPING;
   readonly decision?: Decision;
@@ -72,7 +72,7 @@ interface Hold extends HeldCall {
 
 export interface HoldsDeps {
   readonly history: RequestHistory;
-  /** This collector's id. */
+  /** This monitor's id. */
   readonly instance: string;
   readonly logger: Logger;
 }
@@ -157,7 +157,7 @@ export class Holds implements SessionPart {
     const { history, instance } = this.#deps;
     await this.#session.store(async (adapter) => {
       for await (const request of readOpenRequests(history, adapter, this.#session.name.session)) {
-        // Without data, there's no telling which collector held the request.
+        // Without data, there's no telling which monitor held the request.
         const mayBeOurs = request.data === undefined || request.data.held_by === instance;
         if (!mayBeOurs || this.#holds.has(request.id)) continue;
         this.#add({ request }, 'detached', Date.now() + RECONNECT_AFTER_START_MS, closeLeftOver);
@@ -166,7 +166,7 @@ export class Holds implements SessionPart {
     });
   }
 
-  /** Leaves requests open for the next collector, or to the terminal if the session is dropped. */
+  /** Leaves requests open for the next monitor, or to the terminal if the session is dropped. */
   async close(reason: CloseReason): Promise<void> {
     const holds = [...this.#holds.values()];
     if (reason === 'stopping') for (const hold of holds) this.#remove(hold, { outcome: STOPPING });

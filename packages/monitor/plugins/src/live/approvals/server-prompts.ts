@@ -194,7 +194,7 @@ export class ServerPrompts implements SessionPart {
 
   async #open({ id, time, payload, answer }: ServerPrompt): Promise<Prompt> {
     const { approvals } = this.#deps;
-    // The key is deterministic, so that a restarted collector finds the same request.
+    // The key is deterministic, so that a restarted monitor finds the same request.
     const idempotencyKey =
       createIdFactory()(time).slice(0, ULID_TIME_DIGITS) +
       deriveIdempotencyKey(id).slice(ULID_TIME_DIGITS);

@@ -13,7 +13,7 @@ import { makeFolder } from '@aepkit/utils/files';
 /** Makes the key 43 characters long with its prefix, which installed hook commands accept. */
 const HOOK_KEY_BYTES = 28;
 
-/** Proves to a hook command that the server on a port really is its collector. */
+/** Proves to a hook command that the server on a port really is its monitor. */
 export interface HookProofs {
   /**
    * Answers a hook command's challenge. Returns undefined if the challenge matches none of our
@@ -35,7 +35,7 @@ export interface HookProofs {
 }
 
 /**
- * Generates the hook key, a secret that identifies this collector to hook commands for as long as
+ * Generates the hook key, a secret that identifies this monitor to hook commands for as long as
  * it runs. The client side is `createHookProof` in `@aepkit/agents/hook-client`.
  * @param tokenHashes the access tokens' hashes, for hook commands that can't read the hook key
  */

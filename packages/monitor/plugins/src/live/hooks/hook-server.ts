@@ -71,7 +71,7 @@ export class HookServer {
   }
 
   /**
-   * Opens the sockets, and writes the files that lead hook commands to the collector at `url`. The
+   * Opens the sockets, and writes the files that lead hook commands to the monitor at `url`. The
    * spools come first, so that a new call can't overtake the older ones there.
    */
   async listen(url: string, spools: HookSpools): Promise<void> {
@@ -99,7 +99,7 @@ export class HookServer {
     });
   }
 
-  /** Writes the settings that hook commands follow while no collector is running. */
+  /** Writes the settings that hook commands follow while no monitor is running. */
   async writeSettings(values: HookValues): Promise<void> {
     const start = values.autostart ? await this.#deps.startCommand?.() : undefined;
     const startEnv = start && pickStartVariables(process.env);
@@ -107,7 +107,7 @@ export class HookServer {
     await Promise.all(this.#folders.map((folder) => writeCommandSettings(folder, settings)));
   }
 
-  /** Best effort: without the file, a call only slips through while the collector is busy. */
+  /** Best effort: without the file, a call only slips through while the monitor is busy. */
   markArmed(isArmed: boolean): void {
     for (const folder of this.#folders) {
       const file = join(folder, ARMED_FILE);
@@ -121,7 +121,7 @@ export class HookServer {
     await this.#proofs.removeHookKey();
   }
 
-  /** Before a hook command sends a call to the port, it checks that its own collector is there. */
+  /** Before a hook command sends a call to the port, it checks that its own monitor is there. */
   #prove(c: Context): Response {
     const challenge = c.req.header(PROOF_HEADER) ?? '';
     const proof = this.#proofs.respond(challenge, c.req.header('host') ?? '', socketOf(c));

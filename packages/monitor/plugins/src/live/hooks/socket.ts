@@ -18,7 +18,7 @@ const MAX_CLOSE_MS = 1000;
 
 /**
  * Serves the POST `routes` on a hook folder's socket. Any existing socket is stale and gets
- * replaced, because this collector holds the data folder's lock, or the default port.
+ * replaced, because this monitor holds the data folder's lock, or the default port.
  *
  * Returns a function that closes the socket gracefully. Returns undefined on Windows or if the
  * socket can't be opened, in which case hook commands fall back to the port or the spool.

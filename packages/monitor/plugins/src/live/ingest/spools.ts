@@ -26,7 +26,7 @@ export interface HookSpoolsDeps {
 }
 
 /**
- * Drains the spools where hook commands leave their calls while no collector is running. Transient
+ * Drains the spools where hook commands leave their calls while no monitor is running. Transient
  * failures are retried. An invalid line is logged and dropped, since it would block the rest
  * forever.
  */
@@ -155,13 +155,13 @@ export function parseLine(line: string): unknown {
   return tryParseJson(line, { maxValues: MAX_RECORD_VALUES });
 }
 
-/** Returns this user's spool folders for a collector: one for localhost, and one per other URL. */
+/** Returns this user's spool folders for a monitor: one for localhost, and one per other URL. */
 export function spoolFolders(
   url: string,
   { spool, 'public-url': publicUrls }: Pick<HookValues, 'spool' | 'public-url'>,
 ): readonly string[] {
   const local = new URL(url);
-  // Local hooks use localhost to reach a collector that listens on all addresses.
+  // Local hooks use localhost to reach a monitor that listens on all addresses.
   local.hostname = 'localhost';
   const names = new Set([local, url, ...publicUrls].map((address) => targetName(new URL(address))));
   return [...names].map((name) => join(spool, 'hooks', name));

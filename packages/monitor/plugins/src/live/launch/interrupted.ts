@@ -11,13 +11,13 @@ import * as Type from 'typebox';
 import type { Sessions } from '../session/sessions.js';
 import { type SessionName, toSessionKey } from '../shared/session-name.js';
 
-/** During a system shutdown, agents exit at most this long before the collector. */
+/** During a system shutdown, agents exit at most this long before the monitor. */
 const SHUTDOWN_MS = 15_000;
 const KEEP_MS = 7 * 86_400_000;
 const MAX_SESSIONS = 50;
 
 const SAVED = Type.Object({
-  /** The last time that a collector is known to have been running. */
+  /** The last time that a monitor is known to have been running. */
   ranAt: Type.Number(),
   /** Whether it stopped then. If the power failed, it may have run for days longer. */
   hasStopped: Type.Optional(Type.Boolean()),
@@ -107,7 +107,7 @@ export class Interrupted {
     return this.#deps.state.save({ ranAt: Date.now(), hasStopped: true, sessions });
   }
 
-  /** If the user quit the agent while no collector was running, its spooled end has a reason. */
+  /** If the user quit the agent while no monitor was running, its spooled end has a reason. */
   async #wasQuit({ source, session, agent }: SessionSummary): Promise<boolean> {
     const types = ['session.ended', `x.${agent}.session.ended`];
     const ends = await Array.fromAsync(this.#deps.history.events({ source, session, types }));

@@ -53,7 +53,7 @@ interface StartOptions extends Omit<TerminalPurpose, 'agent'> {
 
 /**
  * Starts an agent in a private terminal, and returns the terminal's socket. Only commands call
- * this, never the collector.
+ * this, never the monitor.
  * @param data the data folder
  * @throws TypeError if the agent isn't installed or the id isn't plain.
  * @throws {@link ProgramError} if tmux fails.

@@ -225,7 +225,7 @@ export class ReplyQueue implements SessionPart {
     const entry = this.#replace(queued, { state: 'sending' });
     if (entry === undefined) return;
     try {
-      // Save first, or a restarted collector could send the reply again.
+      // Save first, or a restarted monitor could send the reply again.
       const mayBeSent = (await this.#trySave()) && (await channel.send(entry.text ?? ''));
       this.#replace(entry, mayBeSent ? {} : notSent('not-taken'));
     } catch (error) {

@@ -7,7 +7,7 @@ import type { ControlTargets } from './control-targets.js';
 import type { LiveSession } from './live-session.js';
 
 /**
- * Claims a session whose turn began before this collector started, so that it can be stopped even
+ * Claims a session whose turn began before this monitor started, so that it can be stopped even
  * during a long command that makes no hook calls. Claiming requires an Event, so this resends the
  * turn's start, which the history drops as a duplicate.
  */

@@ -1,4 +1,4 @@
-// The collector receives commands on behalf of agents that report through hooks (AEP-0004 §7).
+// The monitor receives commands on behalf of agents that report through hooks (AEP-0004 §7).
 import type { Principal } from '@aepkit/access';
 import type { HookAdapter } from '@aepkit/adapters/kit';
 import { DEFAULT_ACK_WINDOW_MS } from '@aepkit/binding/internal';
@@ -14,7 +14,7 @@ import type { CommandVerdict } from './part.js';
 /** Acks are remembered so that a retried command gets the same one. */
 const MAX_REMEMBERED_ACKS = 10_000;
 
-/** The collector itself, as the target of commands. */
+/** The monitor itself, as the target of commands. */
 const ADAPTER: Principal = {
   name: 'adapter',
   scopes: new Set(['emit', 'observe']),
@@ -27,7 +27,7 @@ export interface ControlTargetsDeps {
     accepts(agent: string): readonly string[];
     open(name: SessionName): LiveSession;
   };
-  /** This collector's id, for the roster. */
+  /** This monitor's id, for the roster. */
   readonly instance: string;
   readonly logger: Logger;
 }

@@ -22,23 +22,23 @@ import type { Tracker } from './tracker.js';
 export interface PartDefinition<Part extends SessionPart = SessionPart> {
   create(session: LiveSession): Part;
   readonly commands?: PartCommands<Part>;
-  /** Yields additional sessions to recover, which the previous collector may not have saved. */
+  /** Yields additional sessions to recover, which the previous monitor may not have saved. */
   findUnfinished?(): AsyncIterable<SessionName>;
 }
 
-/** Shared by all of a collector's sessions. */
+/** Shared by all of a monitor's sessions. */
 export interface SessionContext {
   /** In recovery order. */
   readonly parts: readonly PartDefinition[];
   readonly hookIngest: Pick<HookIngest, 'add'>;
-  /** Makes the hub route a session's commands to this collector. */
+  /** Makes the hub route a session's commands to this monitor. */
   readonly claim: (session: LiveSession) => Promise<void>;
   readonly onArmedChange: () => void;
   readonly logger: Logger;
 }
 
 /**
- * A session that the collector is following. Features such as approvals, steering, replies and
+ * A session that the monitor is following. Features such as approvals, steering, replies and
  * guardrails keep their state in its parts, and it passes them Events, commands and lifecycle
  * calls. Open turns, calls and requests belong to the agent's adapter.
  */
@@ -132,7 +132,7 @@ export class LiveSession {
     return rejectCommand(received, 'invalid', detail);
   }
 
-  /** Takes over from the previous collector, once. Never rejects. */
+  /** Takes over from the previous monitor, once. Never rejects. */
   recover(): Promise<void> {
     this.#recovery ??= this.#recover();
     return this.#recovery;

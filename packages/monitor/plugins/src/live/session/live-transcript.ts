@@ -46,7 +46,7 @@ export class LiveTranscript {
   #takenMove: SessionMove | undefined;
 
   /**
-   * @param readUntil how far the previous collector had read, in milliseconds since 1970. An older
+   * @param readUntil how far the previous monitor had read, in milliseconds since 1970. An older
    * file isn't read until the agent resumes work
    */
   constructor(agent: string, format: TranscriptFormat, readUntil: number) {

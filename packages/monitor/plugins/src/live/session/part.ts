@@ -4,14 +4,14 @@ import type { HookAdapter } from '@aepkit/adapters/kit';
 import type { AepEvent, WireEvent } from '@aepkit/envelope';
 import { defined } from '@aepkit/utils';
 
-/** `stopping`: the next collector takes over. `dropped`: the session was evicted or deleted. */
+/** `stopping`: the next monitor takes over. `dropped`: the session was evicted or deleted. */
 export type CloseReason = 'stopping' | 'dropped';
 
 /** One feature's state in one session. */
 export interface SessionPart {
   /** Whether an agent or a person is waiting on this part. Busy sessions are evicted last. */
   readonly isBusy?: boolean;
-  /** Picks up whatever the previous collector left unfinished. */
+  /** Picks up whatever the previous monitor left unfinished. */
   recover?(): Promise<void> | void;
   /** Called for each stored Event, before the session's next hook call or command. Never throws. */
   onEvent?(event: AepEvent): void;

@@ -1,10 +1,10 @@
-// The collector's side of `protocol/pause-point.ts` in `@aepkit/agents/hook-client`.
+// The monitor's side of `protocol/pause-point.ts` in `@aepkit/agents/hook-client`.
 import type { PauseResponse } from '@aepkit/agents/hook-client/protocol';
 import { ignoreErrors } from '@aepkit/utils';
 
 import type { SessionName } from '../shared/session-name.js';
 
-/** A hook where a session's agent waits for the collector. */
+/** A hook where a session's agent waits for the monitor. */
 export interface PausePointId extends SessionName {
   /** The hook's name, or empty for a plugin, which waits before a tool call. */
   readonly hook: string;

@@ -1,4 +1,4 @@
-// What a restarted collector needs to find the live sessions again. Processes and paths are
+// What a restarted monitor needs to find the live sessions again. Processes and paths are
 // meaningless on other machines, so they're kept as plugin state rather than as Events.
 import { CAPTURES } from '@aepkit/envelope';
 import { type Data, standardSchema } from '@aepkit/model/api/server';

@@ -23,9 +23,9 @@ export interface SessionsDeps {
   readonly hub: Pick<Hub, 'connect'>;
   readonly hookIngest: Pick<HookIngest, 'add'>;
   readonly history: Pick<History, 'events'>;
-  /** This collector's id. */
+  /** This monitor's id. */
   readonly instance: string;
-  /** Tells hook commands whether any pause point is armed, in case the collector responds late. */
+  /** Tells hook commands whether any pause point is armed, in case the monitor responds late. */
   readonly markArmed: (isAnyArmed: boolean) => void;
   readonly logger: Logger;
 }
@@ -99,7 +99,7 @@ export class Sessions implements LiveSessions {
     void session?.delete();
   }
 
-  /** Takes over from the previous collector, once hook commands can reconnect. Never rejects. */
+  /** Takes over from the previous monitor, once hook commands can reconnect. Never rejects. */
   async recover(): Promise<void> {
     const recoveries = this.all().map((session) => session.recover());
     try {
@@ -116,7 +116,7 @@ export class Sessions implements LiveSessions {
     await Promise.all(recoveries);
   }
 
-  /** Lets paused agents continue, and leaves the rest to the next collector. Never rejects. */
+  /** Lets paused agents continue, and leaves the rest to the next monitor. Never rejects. */
   async close(): Promise<void> {
     this.#isClosed = true;
     this.targets.close();

@@ -49,7 +49,7 @@ export class Trackers {
   #savedText = '[]';
   #isClosed = false;
 
-  /** Starts with the sessions that the previous collector saved. */
+  /** Starts with the sessions that the previous monitor saved. */
   static async open(deps: TrackersDeps): Promise<Trackers> {
     const sources = new Map<string, AgentSources>();
     for (const agent of deps.agents) {

@@ -62,7 +62,7 @@ export const localAgentsPlugin = definePlugin({
       },
       async stop() {
         for (const file of files) {
-          // In the default folder, another collector may have replaced it.
+          // In the default folder, another monitor may have replaced it.
           const text = await readFile(file, 'utf8').catch(() => '');
           if (text.includes(token)) await rm(file, { force: true });
         }

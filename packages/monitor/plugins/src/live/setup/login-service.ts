@@ -8,7 +8,7 @@ import { SETTINGS } from '@aepkit/plugin/internal';
 import { API } from '../../core/index.js';
 import { PROGRAM } from './program.js';
 
-/** Adds the routes at `/api/setup/service`, which start the collector at each login. */
+/** Adds the routes at `/api/setup/service`, which start the monitor at each login. */
 export const loginServicePlugin = definePlugin({
   name: 'login-service',
   needs: { api: API, program: optional(PROGRAM), settings: SETTINGS },
@@ -16,7 +16,7 @@ export const loginServicePlugin = definePlugin({
   setup(_host, _values, { api, program, settings: { sources } }) {
     const service = new Service();
     const status = () => ({ installed: service.isInstalled, file: service.file });
-    // The service runs without flags, so it would start a different collector than this one.
+    // The service runs without flags, so it would start a different monitor than this one.
     const installation =
       (sources.flags?.data ?? sources.config) === undefined ? program?.installation : undefined;
 

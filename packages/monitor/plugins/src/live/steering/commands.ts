@@ -1,4 +1,4 @@
-// Handles the commands of AEP-0004 §5. An ack only means that the collector is going to try.
+// Handles the commands of AEP-0004 §5. An ack only means that the monitor is going to try.
 import { type Agent, findAbilities } from '@aepkit/agents';
 import { checkAnswer } from '@aepkit/client/control';
 import { RESPOND } from '@aepkit/client/internal/control';

@@ -16,7 +16,7 @@ import { COMMAND_TYPES } from './commands.js';
 export interface RouteDeps {
   readonly history: HistoryReader;
   readonly hub: Hub;
-  /** This collector's id. */
+  /** This monitor's id. */
   readonly instance: string;
   readonly findChannels: (name: SessionName) => Channels | undefined;
 }

@@ -3,7 +3,7 @@
 //     working → pausing → paused → working
 //     any of these → cancelling → the end of the turn
 //
-// Phases are only kept in memory, so every agent continues if the collector exits.
+// Phases are only kept in memory, so every agent continues if the monitor exits.
 import { addAbortListener } from 'node:events';
 
 import { type HookAdapter, type PausePoint, STOP_REASON } from '@aepkit/adapters/kit';
@@ -163,7 +163,7 @@ export class Steerer implements SessionPart, PausePoints {
   }
 
   /**
-   * If the collector crashed while steering, the held hook was released when its connection
+   * If the monitor crashed while steering, the held hook was released when its connection
    * dropped. Report that the agent is working again.
    */
   async recover(): Promise<void> {

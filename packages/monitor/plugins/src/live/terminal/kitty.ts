@@ -13,7 +13,7 @@ const END = '\x1b\\';
 /** kitty rejects clients newer than itself, so claim the oldest version that we've tested. */
 const VERSION = [0, 26, 0];
 const MAX_RESPONSE_CHARS = 4_194_304;
-/** A path, or a Linux abstract socket. An agent must not point the collector at a TCP address. */
+/** A path, or a Linux abstract socket. An agent must not point the monitor at a TCP address. */
 const SOCKET = /^unix:([/@].+)$/;
 /** Comes after the text, with the cursor's visibility, 1-based row and column, and shape. */
 const CURSOR = /\x1b\[\?25[hl]\x1b\[(\d+);(\d+)H[^\r\n]*$/;

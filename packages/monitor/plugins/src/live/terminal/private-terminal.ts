@@ -99,7 +99,7 @@ export interface PrivateTerminal extends TerminalPurpose {
   readonly pane: Pane;
   /** The agent's id for the session, once it's known. */
   readonly session: string | undefined;
-  /** Whether the collector has seen that session live. */
+  /** Whether the monitor has seen that session live. */
   readonly isReported: boolean;
   /** When aepkit began to type a prompt for which no session has appeared yet. */
   readonly typedAt: number | undefined;

@@ -1,4 +1,4 @@
-// Schedules imports. The user starts the first one. From then on, the collector resumes interrupted
+// Schedules imports. The user starts the first one. From then on, the monitor resumes interrupted
 // imports, and syncs sessions that ran without hooks.
 import { HubError } from '@aepkit/hub';
 import type { FoundTranscripts, ImportProgress } from '@aepkit/model/api';
@@ -41,7 +41,7 @@ export class Imports {
     this.#deps = deps;
   }
 
-  /** Loads the saved state. Call this before the collector stores any Event. */
+  /** Loads the saved state. Call this before the monitor stores any Event. */
   static async open(state: StateStore, deps: ImportDeps): Promise<Imports> {
     const imported = new ImportedFiles();
     await imported.load(state, deps.history.offset());

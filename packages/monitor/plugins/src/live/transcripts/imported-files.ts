@@ -93,7 +93,7 @@ export class ImportedFiles {
   #sessions = new Set<string>();
   readonly #timings = new WeakMap<Entry, Timing>();
 
-  /** The finished imports, which the collector keeps in sync. */
+  /** The finished imports, which the monitor keeps in sync. */
   get queries(): readonly ImportQuery[] {
     return this.#queries;
   }

@@ -7,7 +7,7 @@ import type { ReadTasks } from './read-tasks.js';
 /**
  * The reader keeps little between batches, and these limits make a hostile file crash only its
  * thread. Hitting them inside `JSON.parse` would kill the process, so `transcriptLines` also bounds
- * each line. Without the young generation limit, garbage would add about 140 MB to the collector.
+ * each line. Without the young generation limit, garbage would add about 140 MB to the monitor.
  */
 const READER_MEMORY = { maxYoungGenerationSizeMb: 24, maxOldGenerationSizeMb: 512 };
 

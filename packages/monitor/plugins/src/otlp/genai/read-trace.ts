@@ -119,7 +119,7 @@ function readUsage({ span, model }: Usage, turnModel: string | undefined): Call 
 }
 
 /**
- * A trace can be read in pieces if a span is late, a turn idles or the collector restarts. An
+ * A trace can be read in pieces if a span is late, a turn idles or the monitor restarts. An
  * ancestor may then have counted these tokens already. An agent span's total may also have been
  * counted by its descendants, either on an earlier read or in a turn without an agent span.
  */

@@ -19,7 +19,7 @@ const THROUGH_TUNNEL = { 'x-forwarded-for': '100.64.0.2' };
 
 type Headers = Readonly<Record<string, string>>;
 
-/** Starts a collector with a public address, and pairs a phone. */
+/** Starts a monitor with a public address, and pairs a phone. */
 async function start() {
   const page = await tempDir();
   onTestFinished(() => page.remove());

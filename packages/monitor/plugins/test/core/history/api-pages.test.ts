@@ -6,14 +6,14 @@ import { ndjson, post, startHistory } from '../support.js';
 
 const START = Date.UTC(2026, 0, 1);
 
-let collector: TestEndpoint;
+let monitor: TestEndpoint;
 let authorization: string;
 
 async function get(
   path: string,
   headers: Record<string, string> = { authorization },
 ): Promise<Record<string, unknown>> {
-  return (await (await fetch(`${collector.url}/api/${path}`, { headers })).json()) as Record<
+  return (await (await fetch(`${monitor.url}/api/${path}`, { headers })).json()) as Record<
     string,
     unknown
   >;
@@ -46,8 +46,8 @@ function eventsOf(
 }
 
 beforeAll(async () => {
-  collector = await startHistory();
-  authorization = (await collector.authorize('owner')).authorization!;
+  monitor = await startHistory();
+  authorization = (await monitor.authorize('owner')).authorization!;
   const tool = { name: 'Bash', call_id: 'c' };
   const requests = [4, 4, 5].map(
     (second) => [second, 'attention.requested', { kind: 'input' }] as const,
@@ -66,7 +66,7 @@ beforeAll(async () => {
     [7, 'session.ended', {}],
   ]);
   await post(
-    collector.url,
+    monitor.url,
     ndjson([...shop, ...eventsOf('blog', [[0, 'run.started', { prompt: 'Write' }], ...requests])]),
   );
   await vi.waitFor(
@@ -76,7 +76,7 @@ beforeAll(async () => {
 }, 30_000);
 
 afterAll(async () => {
-  await collector.close();
+  await monitor.close();
 });
 
 it('the output of a call is cut between characters', async () => {
@@ -111,7 +111,7 @@ it.each(['open', 'settled'])(
 
 /** Returns the session ids in the first message of a stream of changes. */
 async function changedIds(query: string, headers: Record<string, string> = {}): Promise<number[]> {
-  const { body } = await fetch(`${collector.url}/api/changes?${query}`, { headers });
+  const { body } = await fetch(`${monitor.url}/api/changes?${query}`, { headers });
   let text = '';
   for await (const chunk of body!.pipeThrough(new TextDecoderStream())) {
     text += chunk;
@@ -122,7 +122,7 @@ async function changedIds(query: string, headers: Record<string, string> = {}): 
 
 it('changes continue after Last-Event-ID, also if the address has an earlier revision', async () => {
   const headers = { 'last-event-id': String((await get('sessions')).revision) };
-  await fetch(`${collector.url}/api/sessions/2/marks`, {
+  await fetch(`${monitor.url}/api/sessions/2/marks`, {
     method: 'PUT',
     body: '{"pinned":true}',
     headers: { authorization },

@@ -10,9 +10,9 @@ import { ndjson, post, startHistory } from '../support.js';
 
 it('the API shows each acknowledged Event, and so does a data folder in which nothing was derived yet', async () => {
   await using dir = await tempDir();
-  const collector = await startHistory({ data: dir.path });
+  const monitor = await startHistory({ data: dir.path });
   const get = async (path: string): Promise<unknown> =>
-    (await fetch(`${collector.url}/api/sessions/1/${path}`)).json();
+    (await fetch(`${monitor.url}/api/sessions/1/${path}`)).json();
   const tool = { name: 'Bash', call_id: 'c' };
   const steps = [
     ['run.started', { prompt: 'Paint it' }, []],
@@ -25,7 +25,7 @@ it('the API shows each acknowledged Event, and so does a data folder in which no
   const time = new Date().toISOString();
   for (const [seq, [type, data, outcomes]] of steps.entries()) {
     await post(
-      collector.url,
+      monitor.url,
       ndjson([buildWire({ seq, type, time, data, run: 'r', capture: 'redacted' })]),
     );
     expect(await get('calls')).toMatchObject({ rows: outcomes.map((outcome) => ({ outcome })) });
@@ -34,7 +34,7 @@ it('the API shows each acknowledged Event, and so does a data folder in which no
     { rows: [{ calls: 2 }] },
     { rows: [] },
   ]);
-  await collector.close();
+  await monitor.close();
 
   const db = new DatabaseSync(historyFile(dir.path));
   db.exec(
@@ -57,7 +57,7 @@ it('the API shows each acknowledged Event, and so does a data folder in which no
 });
 
 it('the conversation shows a background command that fails after later calls', async () => {
-  await using collector = await startHistory();
+  await using monitor = await startHistory();
   const tool = { name: 'Bash', call_id: 'c' };
   const steps = [
     ['run.started', {}, 0],
@@ -67,8 +67,8 @@ it('the conversation shows a background command that fails after later calls', a
     ['x.a.tool.exited', { task: 'b1', exit_code: 1 }, 1],
   ] as const;
   for (const [seq, [type, data, failed]] of steps.entries()) {
-    await post(collector.url, ndjson([buildWire({ seq, type, data, run: 'r', capture: 'full' })]));
-    const response = await fetch(`${collector.url}/api/sessions/1/conversation`);
+    await post(monitor.url, ndjson([buildWire({ seq, type, data, run: 'r', capture: 'full' })]));
+    const response = await fetch(`${monitor.url}/api/sessions/1/conversation`);
     expect((await response.text()).split('"outcome":"failed"')).toHaveLength(failed + 1);
   }
 });

@@ -14,16 +14,16 @@ import { ndjson, post, startHistory } from '../support.js';
 const CONVERSATION = 'GET /api/sessions/{sessionId}/conversation';
 const START = Date.now() - 600_000;
 
-let collector: TestEndpoint;
+let monitor: TestEndpoint;
 let api: Client;
 
 beforeAll(async () => {
-  collector = await startHistory();
-  const { authorization = '' } = await collector.authorize('owner');
-  api = createClient({ url: collector.url, token: authorization.slice('Bearer '.length) });
+  monitor = await startHistory();
+  const { authorization = '' } = await monitor.authorize('owner');
+  api = createClient({ url: monitor.url, token: authorization.slice('Bearer '.length) });
 });
 
-afterAll(() => collector.close());
+afterAll(() => monitor.close());
 
 type Step = readonly [type: string, data: object, more?: object];
 
@@ -66,7 +66,7 @@ async function startSession(session: string, capture: 'full' | 'metadata' = 'ful
         ...more,
       });
     });
-    expect((await post(collector.url, ndjson(events))).status).toBe(202);
+    expect((await post(monitor.url, ndjson(events))).status).toBe(202);
   };
   const hasText = capture === 'full';
   await add(
@@ -177,7 +177,7 @@ it('commands are named, with the results of tests, the error, the commit and the
     /^# Mend it\n[^]*- Outcome: Done · 3 tests passed[^]*- `npm test` · 3 passed/,
   );
 
-  const guest = await createClient({ url: collector.url }).call(CONVERSATION, { sessionId });
+  const guest = await createClient({ url: monitor.url }).call(CONVERSATION, { sessionId });
   expect(JSON.stringify(guest)).not.toMatch(/npm|Assertion|money|f1995c8|Round/);
 });
 
@@ -323,7 +323,7 @@ it('the changes are net, for a session, a turn, and since an edit', async () => 
   expect(markdown).toContain(`## Changes\n\n\`\`\`diff\n${renamed}\n-1\n+3\n\`\`\``);
 
   // The owner's counts are in memory now, and a guest must get neither them nor any line.
-  const guest = createClient({ url: collector.url });
+  const guest = createClient({ url: monitor.url });
   const hidden = await guest.call(FILES, { sessionId, lines: 9 });
   expect(hidden.files.flatMap(({ diffs }) => diffs.flatMap(({ hunks }) => hunks))).toEqual([]);
   expect(hidden.total).toBe(1);
@@ -377,7 +377,7 @@ it('a caller without a key gets the shape of a conversation, and nothing of its 
   await add(say('Secret'), ...use('TodoWrite', { todos: [{ content: 'Secret' }] }));
   expect((await api.call(CONVERSATION, { sessionId })).todos).toHaveLength(1);
 
-  const guest = createClient({ url: collector.url });
+  const guest = createClient({ url: monitor.url });
   expect(await guest.call(CONVERSATION, { sessionId })).toMatchObject({
     textState: 'hidden',
     todos: [],

@@ -51,36 +51,36 @@ async function get(
 describe('export', () => {
   it('export returns all stored Events unchanged, in pages, up to an offset', async () => {
     await using dir = await tempDir();
-    const collector = await startHistory({ data: dir.path, buffer: 2 });
+    const monitor = await startHistory({ data: dir.path, buffer: 2 });
     const events = buildSession(3000, {
       session: 's',
       data: { tool: { name: 'x'.repeat(500), big: 9007199254740993n.toString() } },
     });
-    await post(collector.url, `  ${heartbeat.json}  \r\n`);
+    await post(monitor.url, `  ${heartbeat.json}  \r\n`);
     for (let at = 0; at < events.length; at += 1000) {
-      await post(collector.url, ndjson(events.slice(at, at + 1000)));
+      await post(monitor.url, ndjson(events.slice(at, at + 1000)));
     }
-    const first = await get(collector.url);
+    const first = await get(monitor.url);
     expect([first.status, first.through, first.count]).toEqual([
       200,
       '3001',
       String(first.body.split('\n').length - 1),
     ]);
     expect(first.next).not.toBeNull();
-    await post(collector.url, ndjson(buildSession(1, { session: 'later' })));
+    await post(monitor.url, ndjson(buildSession(1, { session: 'later' })));
     let body = first.body;
     let { next } = first;
     while (next !== null) {
-      const page = await get(collector.url, { after: next, through: '3001' });
+      const page = await get(monitor.url, { after: next, through: '3001' });
       body += page.body;
       ({ next } = page);
     }
     expect(body).toBe(ndjson([heartbeat, ...events]));
-    const some = await get(collector.url, { filter: '{"session":"later"}' });
+    const some = await get(monitor.url, { filter: '{"session":"later"}' });
     expect([some.body.split('\n').length, some.through]).toEqual([2, '3002']);
-    const none = await get(collector.url, { since: '1', until: '2' });
+    const none = await get(monitor.url, { since: '1', until: '2' });
     expect([none.body, none.count, none.next]).toEqual(['', '0', null]);
-    await collector.close();
+    await monitor.close();
     const stored = openData(dir.path);
     expect((await Array.fromAsync(stored.events())).map(({ json }) => `${json}\n`).join('')).toBe(
       body + some.body,
@@ -90,7 +90,7 @@ describe('export', () => {
 
   it('export rejects invalid parameters', async () => {
     await using dir = await tempDir();
-    const collector = await startHistory({ data: dir.path });
+    const monitor = await startHistory({ data: dir.path });
     for (const query of [
       'filter={"seq":1}',
       'filter=x',
@@ -99,14 +99,14 @@ describe('export', () => {
       'since=1.5',
       'until=',
     ]) {
-      expect((await fetch(`${collector.url}/api/export?${query}`)).status, query).toBe(400);
+      expect((await fetch(`${monitor.url}/api/export?${query}`)).status, query).toBe(400);
     }
-    expect((await fetch(`${collector.url}/api/export`, { method: 'POST' })).status).toBe(405);
+    expect((await fetch(`${monitor.url}/api/export`, { method: 'POST' })).status).toBe(405);
     expect(
-      (await fetch(`${collector.url}/api/export`, { headers: { origin: 'https://evil.example' } }))
+      (await fetch(`${monitor.url}/api/export`, { headers: { origin: 'https://evil.example' } }))
         .status,
     ).toBe(403);
-    await collector.close();
+    await monitor.close();
     expect(() => openData(dir.file('nowhere'))).toThrow(
       expect.objectContaining({ code: 'data-unusable' }),
     );
@@ -115,33 +115,31 @@ describe('export', () => {
 
 describe('import', () => {
   it('import stores Events and commands, counts duplicates, and routes no command', async () => {
-    const collector = await startHistory();
+    const monitor = await startHistory();
     const events = [...buildSession(3, { session: 's' }), command, heartbeat];
-    expect((await post(collector.url, ndjson(events))).status).toBe(403);
-    const first = await give(collector.url, ndjson(events));
+    expect((await post(monitor.url, ndjson(events))).status).toBe(403);
+    const first = await give(monitor.url, ndjson(events));
     expect([first.status, await first.json(), first.headers.get('aep-duplicates')]).toEqual([
       202,
       { accepted: 5 },
       '0',
     ]);
     const again = await give(
-      collector.url,
+      monitor.url,
       ndjson([...buildSession(1, { session: 't' }), ...events]),
     );
     expect([again.status, again.headers.get('aep-duplicates')]).toEqual([202, '5']);
-    const replay = await collector.call<string>(
-      'GET /stream?live=0&from=all&filter={"session":"s"}',
-    );
+    const replay = await monitor.call<string>('GET /stream?live=0&from=all&filter={"session":"s"}');
     expect(replay.body.match(/(?<=^data: ).*/gm)).toEqual(
       events.slice(0, 4).map(({ json }) => json),
     );
-    const bad = await give(collector.url, `${events[0]?.json ?? ''}\n{}\n`);
+    const bad = await give(monitor.url, `${events[0]?.json ?? ''}\n{}\n`);
     expect([bad.status, await bad.json(), bad.headers.get('aep-duplicates')]).toEqual([
       400,
       expect.objectContaining({ index: 1 }),
       null,
     ]);
-    await collector.close();
+    await monitor.close();
   });
 
   it('import rejects commands without the scope control', async () => {
@@ -153,25 +151,23 @@ describe('import', () => {
       `writer emit ${tokenOf('writer')}\nadmin emit,observe,control ${tokenOf('admin')}\n`,
     );
     await chmod(tokens, 0o600);
-    const collector = await startHistory({
+    const monitor = await startHistory({
       data: dir.file('data'),
       'token-file': tokens,
     });
     const as = (name: string): Record<string, string> => ({
       authorization: `Bearer ${tokenOf(name)}`,
     });
-    expect((await give(collector.url, ndjson([command]))).status).toBe(401);
-    const refused = await give(collector.url, ndjson([...buildSession(1), command]), as('writer'));
+    expect((await give(monitor.url, ndjson([command]))).status).toBe(401);
+    const refused = await give(monitor.url, ndjson([...buildSession(1), command]), as('writer'));
     expect([refused.status, await refused.json()]).toEqual([
       403,
       expect.objectContaining({ error: 'command-refused', index: 1 }),
     ]);
-    expect((await give(collector.url, ndjson(buildSession(1)), as('writer'))).status).toBe(202);
-    expect((await give(collector.url, ndjson([command]), as('admin'))).status).toBe(202);
-    expect((await fetch(`${collector.url}/api/export`, { headers: as('writer') })).status).toBe(
-      403,
-    );
-    expect((await fetch(`${collector.url}/api/export`, { headers: as('admin') })).status).toBe(200);
-    await collector.close();
+    expect((await give(monitor.url, ndjson(buildSession(1)), as('writer'))).status).toBe(202);
+    expect((await give(monitor.url, ndjson([command]), as('admin'))).status).toBe(202);
+    expect((await fetch(`${monitor.url}/api/export`, { headers: as('writer') })).status).toBe(403);
+    expect((await fetch(`${monitor.url}/api/export`, { headers: as('admin') })).status).toBe(200);
+    await monitor.close();
   });
 });

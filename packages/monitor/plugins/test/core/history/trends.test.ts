@@ -13,7 +13,7 @@ const MONDAY = Date.parse('2026-03-30T00:00:00+02:00');
 const HOUR = 3_600_000;
 const PERIOD = `since=${SUNDAY}&until=${MONDAY + 24 * HOUR}&zone=Europe/Berlin`;
 
-let collector: TestEndpoint;
+let monitor: TestEndpoint;
 let token = '';
 
 /** Events of a session, from a time on, a second after each other. */
@@ -47,8 +47,8 @@ const answer = (model: string, input: number, output: number, cacheRead = 0): ob
 });
 
 beforeAll(async () => {
-  collector = await startHistory();
-  token = (await collector.authorize('owner')).authorization!.slice('Bearer '.length);
+  monitor = await startHistory();
+  token = (await monitor.authorize('owner')).authorization!.slice('Bearer '.length);
   const events = [
     // One second before midnight.
     ...session('shop', 'claude-code', MONDAY - 5000, [
@@ -75,7 +75,7 @@ beforeAll(async () => {
       ['run.started', 'r3', { prompt: 'Go on' }],
     ]),
   ];
-  expect((await post(collector.url, ndjson(events))).status).toBeLessThan(300);
+  expect((await post(monitor.url, ndjson(events))).status).toBeLessThan(300);
   // Words are read last.
   await vi.waitFor(async () => {
     expect((await get('search?text=write')).body.results).toHaveLength(1);
@@ -83,14 +83,14 @@ beforeAll(async () => {
 });
 
 afterAll(async () => {
-  await collector.close();
+  await monitor.close();
 });
 
 async function get(
   path: string,
   headers: Readonly<Record<string, string>> = { authorization: `Bearer ${token}` },
 ): Promise<{ status: number; body: Record<string, never> }> {
-  const response = await fetch(`${collector.url}/api/${path}`, { headers });
+  const response = await fetch(`${monitor.url}/api/${path}`, { headers });
   return { status: response.status, body: (await response.json()) as Record<string, never> };
 }
 
@@ -229,7 +229,7 @@ it('a folder counts once, also if some sessions have it with ~ and others with t
   const period = `since=${start}&until=${start + HOUR}`;
   const folders = [join('~', 'site'), join(homedir(), 'site'), `${homedir()}2`];
   await post(
-    collector.url,
+    monitor.url,
     ndjson(
       folders.flatMap((cwd, index) =>
         session(`site${index}`, 'codex', start, [

@@ -13,16 +13,16 @@ interface Step {
   readonly data?: JsonObject;
 }
 
-let collector: TestEndpoint;
+let monitor: TestEndpoint;
 let api: Client;
 
 beforeAll(async () => {
-  collector = await startHistory();
-  const { authorization } = await collector.authorize('owner-file');
-  api = createClient({ url: collector.url, token: authorization?.slice('Bearer '.length) });
+  monitor = await startHistory();
+  const { authorization } = await monitor.authorize('owner-file');
+  api = createClient({ url: monitor.url, token: authorization?.slice('Bearer '.length) });
 });
 
-afterAll(() => collector.close());
+afterAll(() => monitor.close());
 
 /** Sends one turn of a new session, and returns the id of that session. */
 async function sendTurn(session: string, steps: readonly Step[], time = Date.now()) {
@@ -30,7 +30,7 @@ async function sendTurn(session: string, steps: readonly Step[], time = Date.now
   const events = [{ type: 'run.started' }, ...steps].map((step, seq) =>
     buildWire({ ...common, ...step, seq }),
   );
-  await post(collector.url, ndjson(events));
+  await post(monitor.url, ndjson(events));
   const { sessions } = await api.call('GET /api/sessions', { prefix: session });
   return sessions[0]!.sessionId;
 }

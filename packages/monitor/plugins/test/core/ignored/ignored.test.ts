@@ -11,8 +11,8 @@ import { apiPlugin, ignoredPlugin } from '../../../src/core/index.js';
 it('aep doctor says what was ignored and from whom, and warns only if something was lost', async () => {
   await using endpoint = await startPlugins([apiPlugin, ignoredPlugin]);
   const { authorization = '' } = await endpoint.authorize('owner-file');
-  const collector = { url: endpoint.url, token: authorization.slice('Bearer '.length) };
-  const doctor = () => Array.fromAsync(ignoredPlugin.doctor!({} as never, { collector }));
+  const monitor = { url: endpoint.url, token: authorization.slice('Bearer '.length) };
+  const doctor = () => Array.fromAsync(ignoredPlugin.doctor!({} as never, { collector: monitor }));
   expect(await doctor()).toMatchObject([{ level: 'ok' }]);
 
   const { ignored } = endpoint.host;

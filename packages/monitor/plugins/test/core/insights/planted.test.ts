@@ -152,16 +152,16 @@ function generateSession(): Session {
   return session;
 }
 
-let collector: TestEndpoint;
+let monitor: TestEndpoint;
 let insights: Insights;
 
 beforeAll(async () => {
-  collector = await startHistory();
-  await store(collector, Array.from({ length: 200 }, generateSession));
-  insights = await readInsights(collector);
+  monitor = await startHistory();
+  await store(monitor, Array.from({ length: 200 }, generateSession));
+  insights = await readInsights(monitor);
 }, 60_000);
 
-afterAll(() => collector.close());
+afterAll(() => monitor.close());
 
 it.each([
   ['database', { name: 'npm run e2e', error: 'Error: connect ECONNREFUSED 127.0.0.1:5432' }],
@@ -180,7 +180,7 @@ it.each([
       failures: occurrences.length,
       sessions: sessions.length,
     });
-    expect(await listSessions(collector, row!)).toEqual(sessions);
+    expect(await listSessions(monitor, row!)).toEqual(sessions);
   },
 );
 

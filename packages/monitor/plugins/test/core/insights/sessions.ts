@@ -100,21 +100,21 @@ export class Session {
   }
 }
 
-export async function store(collector: TestEndpoint, all: readonly Session[]): Promise<void> {
-  await Promise.all(all.map(({ events }) => collector.emit(events)));
+export async function store(monitor: TestEndpoint, all: readonly Session[]): Promise<void> {
+  await Promise.all(all.map(({ events }) => monitor.emit(events)));
 }
 
-export async function readInsights(collector: TestEndpoint, query = PERIOD): Promise<Insights> {
-  return (await collector.call<Insights>(`GET /api/insights?${query}`)).body;
+export async function readInsights(monitor: TestEndpoint, query = PERIOD): Promise<Insights> {
+  return (await monitor.call<Insights>(`GET /api/insights?${query}`)).body;
 }
 
 /** Returns the names of the sessions that a finding leads to. */
 export async function listSessions(
-  collector: TestEndpoint,
+  monitor: TestEndpoint,
   { finding }: { readonly finding: string },
   query = `since=${START}&until=${END}`,
 ): Promise<string[]> {
-  const { body } = await collector.call<{ sessions: { session: string }[] }>(
+  const { body } = await monitor.call<{ sessions: { session: string }[] }>(
     `GET /api/sessions?finding=${finding}&limit=500&${query}`,
   );
   return body.sessions.map(({ session }) => session).sort();

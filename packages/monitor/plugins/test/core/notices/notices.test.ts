@@ -28,13 +28,13 @@ it.each<[string, (file: string) => Promise<void>]>([
     { level: 'warning', remedy: expect.stringContaining('aep history restore') as string },
   ]);
 
-  await using collector = await start(dir.path);
+  await using monitor = await start(dir.path);
   for (const as of ['anonymous', 'owner-file'] as const) {
-    expect((await collector.call('GET /api/notices', { as })).body).toEqual({ notices: [] });
-    expect((await collector.call('DELETE /api/notices/history-lost', { as })).status).not.toBe(200);
+    expect((await monitor.call('GET /api/notices', { as })).body).toEqual({ notices: [] });
+    expect((await monitor.call('DELETE /api/notices/history-lost', { as })).status).not.toBe(200);
   }
-  const { body } = await collector.call('GET /api/notices');
+  const { body } = await monitor.call('GET /api/notices');
   expect(body).toMatchObject({ notices: [{ id: 'history-lost' }] });
-  await collector.call('DELETE /api/notices/history-lost');
+  await monitor.call('DELETE /api/notices/history-lost');
   expect(await doctor(dir.path)).toEqual([]);
 });

@@ -15,19 +15,19 @@ const start = (settings: Record<string, unknown>, logger?: Logger) =>
 
 const ndjson = (events: readonly WireEvent[]) => events.map(({ json }) => `${json}\n`).join('');
 
-async function readStored(collector: TestEndpoint): Promise<string[]> {
-  const { body } = await collector.call<string>('GET /stream?live=0&from=all');
+async function readStored(monitor: TestEndpoint): Promise<string[]> {
+  const { body } = await monitor.call<string>('GET /stream?live=0&from=all');
   return body.match(/(?<=^data: ).*/gm) ?? [];
 }
 
-it('the collector follows a folder across restarts and rotation, and reads no line twice', async () => {
+it('the monitor follows a folder across restarts and rotation, and reads no line twice', async () => {
   await using dir = await tempDir();
   const settings = { data: dir.file('data'), follow: [dir.file('logs')] };
   const file = dir.file('logs', 'agent', 's.jsonl');
   const events = buildSession(6, { session: 's' });
   const lines = events.map(({ json }) => json);
 
-  // The folder appears later, and its log has been rotated before the collector sees it.
+  // The folder appears later, and its log has been rotated before the monitor sees it.
   const first = await start(settings);
   await mkdir(dir.file('new', 'agent'), { recursive: true });
   await writeFile(dir.file('new', 'agent', 's.jsonl.1'), ndjson(events.slice(0, 1)));
@@ -61,12 +61,12 @@ it('a followed log cannot add to the session of another sender, and its bad line
   const { logger, until, messages } = watchLogger();
   await mkdir(dir.file('logs'));
   await writeFile(dir.file('logs', 'old.jsonl.gz'), '');
-  const collector = await start(
+  const monitor = await start(
     { data: dir.file('data'), follow: [dir.file('logs')], 'max-event-bytes': 2048 },
     logger,
   );
   const [owned, forged] = buildSession(2, { session: 'of-owner' });
-  await collector.emit([owned!.event]);
+  await monitor.emit([owned!.event]);
 
   const good = buildWire({ id: 'good', session: 'of-log' });
   const long = buildWire({
@@ -82,26 +82,26 @@ it('a followed log cannot add to the session of another sender, and its bad line
   );
   expect(await until(/rejected/)).toMatchObject({ code: 'session-taken' });
   await expect
-    .poll(async () => (await readStored(collector)).sort())
+    .poll(async () => (await readStored(monitor)).sort())
     .toEqual([good.json, owned!.json].sort());
 
   const skipped = messages.filter(([message]) => message.includes('not an Event'));
   expect(skipped.map(([, { line }]) => line)).toEqual([1, 4]);
   expect(JSON.stringify(messages)).not.toContain('secret words');
-  expect(collector.host.ignored.list()).toEqual(
+  expect(monitor.host.ignored.list()).toEqual(
     expect.arrayContaining([
       expect.objectContaining({ origin: dir.file('logs'), count: 2, example: 'a.jsonl:2' }),
       expect.objectContaining({ sender: 'plugin:follow', reason: 'rejected: session-taken' }),
       expect.objectContaining({ unit: 'path', example: 'old.jsonl.gz' }),
     ]),
   );
-  expect(JSON.stringify(collector.host.ignored.list())).not.toContain('secret words');
-  const metrics = await collector.call('GET /metrics');
+  expect(JSON.stringify(monitor.host.ignored.list())).not.toContain('secret words');
+  const metrics = await monitor.call('GET /metrics');
   expect(metrics.body).toContain('aep_follow_skipped_lines_total 4');
-  await collector.close();
+  await monitor.close();
 });
 
-it('the collector does not start with a relative folder to follow', async () => {
+it('the monitor does not start with a relative folder to follow', async () => {
   await using dir = await tempDir();
   await expect(start({ data: dir.path, follow: ['logs'] })).rejects.toThrow(/absolute path/);
 });

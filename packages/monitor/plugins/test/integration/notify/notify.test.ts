@@ -38,7 +38,7 @@ const TOPIC = 'a-topic-that-nobody-guesses';
 const PATIENCE = { timeout: 30_000 };
 
 let home: Awaited<ReturnType<typeof tempDir>>;
-let collector: TestEndpoint;
+let monitor: TestEndpoint;
 /** A webhook or an ntfy server. */
 let server: Receiver<Message & { readonly actions: Message['buttons'] }>;
 let authorization: string;
@@ -55,7 +55,7 @@ beforeEach(async () => {
 });
 
 async function start(): Promise<void> {
-  collector = await startPlugins(PLUGINS, {
+  monitor = await startPlugins(PLUGINS, {
     store: historyStore,
     sources: { userConfig: home.file('config.toml') },
     settings: {
@@ -65,14 +65,14 @@ async function start(): Promise<void> {
       'shutdown-ms': 100,
     },
   });
-  authorization = (await collector.authorize('owner')).authorization!;
+  authorization = (await monitor.authorize('owner')).authorization!;
 }
 
 afterEach(async () => {
   vi.useRealTimers();
   vi.restoreAllMocks();
   server.close();
-  await collector.close();
+  await monitor.close();
   vi.unstubAllEnvs();
   await home.remove();
 });
@@ -88,7 +88,7 @@ async function configure(changes: SettingChanges): Promise<unknown> {
     ),
   );
   return (
-    await fetch(`${collector.url}/api/notifications/test`, {
+    await fetch(`${monitor.url}/api/notifications/test`, {
       method: 'POST',
       headers: { authorization },
     })
@@ -126,7 +126,7 @@ async function tell(
       time: new Date(time).toISOString(),
     }),
   );
-  await collector.emit(events);
+  await monitor.emit(events);
 }
 
 async function ask(session: string, command: string, key = createId()): Promise<string> {
@@ -140,7 +140,7 @@ async function ask(session: string, command: string, key = createId()): Promise<
     permission_suggestions: [{ type: 'setMode' }],
   });
   return (
-    await fetchAsHook(`${collector.url}/hooks/claude-code`, {
+    await fetchAsHook(`${monitor.url}/hooks/claude-code`, {
       method: 'POST',
       body,
       headers: {
@@ -155,7 +155,7 @@ async function ask(session: string, command: string, key = createId()): Promise<
 
 async function press(button: Message['buttons'][number] | undefined): Promise<number> {
   return (
-    await fetch(button!.url.replace('http://aep.localhost', collector.url), {
+    await fetch(button!.url.replace('http://aep.localhost', monitor.url), {
       method: 'POST',
       body: button!.body,
     })
@@ -165,7 +165,7 @@ async function press(button: Message['buttons'][number] | undefined): Promise<nu
 async function untilState(session: string, state: string): Promise<void> {
   await expect
     .poll(
-      async () => (await fetch(`${collector.url}/api/sessions?prefix=${session}`)).json(),
+      async () => (await fetch(`${monitor.url}/api/sessions?prefix=${session}`)).json(),
       PATIENCE,
     )
     .toMatchObject({ sessions: [{ state }] });
@@ -262,7 +262,7 @@ it('a finished and a failed turn notify once, but old, cancelled and made-up one
     run: 'r0',
     time: new Date().toISOString(),
   };
-  await collector.emit(
+  await monitor.emit(
     ['run.started', 'run.failed'].map((type, seq) => buildEvent({ ...sample, type, seq })),
   );
   await tell('done', ['run.started', 'run.finished'], { summary: 'All \u202egreen\u0000' });
@@ -329,7 +329,7 @@ it('the end of a turn has its outcome and its numbers, and a title from a prompt
 it('a usage limit offers another agent with a command, never with a button', async () => {
   const other = { agent: 'opencode', usedPercent: 22 };
   const fail = async (find: FindAlternative, reason = 'usage_limit') => {
-    collector.service(ALTERNATIVES)!(find);
+    monitor.service(ALTERNATIVES)!(find);
     await tell(createId(), ['run.started', 'run.failed'], { reason });
     return (await server.next()).json;
   };
@@ -407,7 +407,7 @@ it('a request is announced once across restarts, also if it was still delayed, a
   await useWebhook({ 'notify-delay-ms': 12_345 });
   const delays = stopTimers(12_345);
   const restart = async (): Promise<void> => {
-    await collector.close();
+    await monitor.close();
     await start();
   };
   const key = '01K00000000000000000000100';
@@ -449,7 +449,7 @@ it('a session that was sent without a key causes no notification', async () => {
   const time = new Date().toISOString();
   const forged = buildEvent({ session: 'forged', seq: 0, type: 'attention.requested', time });
   const headers = { 'aep-version': '0.1' };
-  const posted = await collector.call('POST /events', { as: 'anonymous', headers, body: forged });
+  const posted = await monitor.call('POST /events', { as: 'anonymous', headers, body: forged });
   expect(posted.status).toBe(202);
   await untilState('forged', 'asks-you');
   await tell('real', ['run.started', 'run.finished']);
@@ -462,7 +462,7 @@ it('a log file or an upstream causes no notification, and one from a token names
   for (const sender of ['plugin:follow', 'plugin:upstream', 'kim-laptop']) {
     const session = sender.replace(':', '-');
     const request = { id: session, session, agent: 'codex', seq: 0, type: 'attention.requested' };
-    await collector.emit([buildEvent({ ...request, time })], sender);
+    await monitor.emit([buildEvent({ ...request, time })], sender);
     await untilState(session, 'asks-you');
   }
   expect((await server.next()).json.summary).toBe('Codex (sent by kim-laptop) has a question.');
@@ -472,12 +472,12 @@ it('a look at a session hides the ends of turns before it, but not later ones, w
   await useWebhook({ 'notify-delay-ms': 12_345 });
   const delays = stopTimers(12_345);
   const read = async (): Promise<Session> => {
-    const response = await fetch(`${collector.url}/api/sessions?prefix=looked`);
+    const response = await fetch(`${monitor.url}/api/sessions?prefix=looked`);
     return ((await response.json()) as SessionList).sessions[0]!;
   };
   await tell('looked', ['run.started', 'run.finished']);
   const timers = await delays(1);
-  await fetch(`${collector.url}/api/sessions/${(await read()).sessionId}/marks`, {
+  await fetch(`${monitor.url}/api/sessions/${(await read()).sessionId}/marks`, {
     method: 'PUT',
     headers: { authorization },
     body: JSON.stringify({ seenAt: Date.now() + 8 * 3_600_000 }),
@@ -517,7 +517,7 @@ it('a message is sent again with the same id if the server fails', async () => {
 });
 
 it('a test needs the owner, follows no redirect, and reports each failure without a secret', async () => {
-  expect((await fetch(`${collector.url}/api/notifications/test`, { method: 'POST' })).status).toBe(
+  expect((await fetch(`${monitor.url}/api/notifications/test`, { method: 'POST' })).status).toBe(
     403,
   );
   server.statuses.push(307);

@@ -49,15 +49,15 @@ it('a real receiver shows traces and logs, also those from while it was killed',
   await tmux('set-option', '-g', 'remain-on-exit', 'on');
   await expect.poll(probe).toBe(404);
 
-  await using collector = await startExport({
+  await using monitor = await startExport({
     'otlp-export': url,
     'otlp-signals': ['traces', 'logs'],
   });
-  const readState = () => collector.api.call('GET /api/otlp-export');
+  const readState = () => monitor.api.call('GET /api/otlp-export');
 
   await kill();
   await expect.poll(probe).toBe('down');
-  await collector.emit(buildTurn('one'));
+  await monitor.emit(buildTurn('one'));
   const failing = { waiting: 5, error: expect.any(String) };
   await expect.poll(readState).toMatchObject({ signals: [failing, failing] });
   await tmux('respawn-pane', '-k');

@@ -31,8 +31,8 @@ const RECORDINGS = new URL('../../otlp/recordings/', import.meta.url);
 const read = (name: string) => readFileSync(new URL(name, RECORDINGS));
 const EXPECTED = JSON.parse(read('expected.json').toString()) as Record<string, JsonObject>;
 
-const readStored = (collector: TestEndpoint) =>
-  Array.fromAsync(collector.service(HISTORY)!.events(), ({ json }) => json);
+const readStored = (monitor: TestEndpoint) =>
+  Array.fromAsync(monitor.service(HISTORY)!.events(), ({ json }) => json);
 
 describe.each(['protobuf', 'json'] as const)('recordings in %s', (encoding) => {
   const extension = encoding === 'json' ? 'json' : 'pb';
@@ -53,22 +53,22 @@ describe.each(['protobuf', 'json'] as const)('recordings in %s', (encoding) => {
     ['reversed, with one span in each request', split.toReversed(), []],
     ['twice, and in part after a restart', [...bodies, ...split], bodies.slice(0, -1)],
   ])('give the expected sessions if they are sent %s', async (_how, first, afterRestart) => {
-    // The clock stands still, so the traces are stored when the collector stops.
+    // The clock stands still, so the traces are stored when the monitor stops.
     vi.setSystemTime(Date.now());
     onTestFinished(() => void vi.useRealTimers());
     await using dir = await tempDir();
     for (const requests of [first, afterRestart].filter(({ length }) => length > 0)) {
-      const collector = await startIngest({ data: dir.path });
+      const monitor = await startIngest({ data: dir.path });
       for (const body of requests) {
-        expect((await post(collector, body, encoding)).status).toBe(200);
+        expect((await post(monitor, body, encoding)).status).toBe(200);
       }
-      await collector.close();
+      await monitor.close();
     }
 
-    await using collector = await startIngest({ data: dir.path });
-    const data = await readStored(collector);
+    await using monitor = await startIngest({ data: dir.path });
+    const data = await readStored(monitor);
     for (const { neverStored = 'user.id', ...expected } of withSession) {
-      expect(await summarize(collector, expected.agent as string)).toContainEqual(
+      expect(await summarize(monitor, expected.agent as string)).toContainEqual(
         expect.objectContaining(expected),
       );
       expect(data.join()).not.toContain(neverStored);
@@ -91,22 +91,22 @@ it('counts tokens once, in whichever pieces their trace arrives', async () => {
   const [early, late, again] = [build('sum-first'), build('sum-last'), build('sum-again')];
 
   await using dir = await tempDir();
-  // A stop stores what waits, and the next collector knows none of those spans.
+  // A stop stores what waits, and the next monitor knows none of those spans.
   for (const piece of [
     [early[0]!, late[1]!, ...again],
     [early[1]!, late[0]!, again[0]!],
   ]) {
-    await using collector = await startIngest({ data: dir.path });
-    await send(collector, piece);
+    await using monitor = await startIngest({ data: dir.path });
+    await send(monitor, piece);
   }
-  await using collector = await startIngest({ data: dir.path });
+  await using monitor = await startIngest({ data: dir.path });
   for (const agent of ['sum-first', 'sum-last', 'sum-again']) {
-    expect(await summarize(collector, agent)).toMatchObject([{ agent, input: 300 }]);
+    expect(await summarize(monitor, agent)).toMatchObject([{ agent, input: 300 }]);
   }
 });
 
-it('a collector keeps a turn although one of its steps cannot be stored, and says so', async () => {
-  await using collector = await startIngest();
+it('a monitor keeps a turn although one of its steps cannot be stored, and says so', async () => {
+  await using monitor = await startIngest();
   const { readStep } = LargeCalls.prototype;
   using reading = vi.spyOn(LargeCalls.prototype, 'readStep');
   reading.mockImplementation(function (this: LargeCalls, step, options) {
@@ -114,29 +114,27 @@ it('a collector keeps a turn although one of its steps cannot be stored, and say
       ? Promise.reject(new AdapterError('invalid-payload', '$', 'is unreadable'))
       : readStep.call(this, step, options);
   });
-  await send(collector, buildTrace('odd', { attributes: AGENT }, { attributes: TOOL }));
-  await expect.poll(() => summarize(collector, 'odd')).toMatchObject([{ turns: 1 }]);
-  await expect
-    .poll(() => collector.host.ignored.list())
-    .toMatchObject([{ unit: 'turn', count: 1 }]);
+  await send(monitor, buildTrace('odd', { attributes: AGENT }, { attributes: TOOL }));
+  await expect.poll(() => summarize(monitor, 'odd')).toMatchObject([{ turns: 1 }]);
+  await expect.poll(() => monitor.host.ignored.list()).toMatchObject([{ unit: 'turn', count: 1 }]);
 });
 
-describe('a collector that gets traces', { concurrent: true }, () => {
-  let collector: TestEndpoint;
+describe('a monitor that gets traces', { concurrent: true }, () => {
+  let monitor: TestEndpoint;
   beforeAll(async () => {
-    collector = await startIngest();
+    monitor = await startIngest();
   });
-  afterAll(() => collector.close());
+  afterAll(() => monitor.close());
   const ignoredOf = (agent: string) =>
-    collector.host.ignored.list().filter(({ origin }) => origin === agent);
+    monitor.host.ignored.list().filter(({ origin }) => origin === agent);
 
   it('adds a span that comes after its turn was stored', async ({ expect }) => {
     const [root, call] = buildTrace('late', { attributes: AGENT }, { attributes: TOOL });
-    await send(collector, [root!]);
-    await expect.poll(() => summarize(collector, 'late')).toMatchObject([{ turns: 1, calls: 0 }]);
-    await send(collector, [call!]);
+    await send(monitor, [root!]);
+    await expect.poll(() => summarize(monitor, 'late')).toMatchObject([{ turns: 1, calls: 0 }]);
+    await send(monitor, [call!]);
     await expect
-      .poll(() => summarize(collector, 'late'))
+      .poll(() => summarize(monitor, 'late'))
       .toMatchObject([{ state: 'ended', turns: 1, outcomes: ['completed'] }]);
   });
 
@@ -147,12 +145,9 @@ describe('a collector that gets traces', { concurrent: true }, () => {
         name: 'claude_code.tool.blocked_on_user',
         attributes: { decision: 'reject', source },
       };
-      await send(
-        collector,
-        buildTrace(source, { attributes: AGENT }, { attributes: TOOL }, denial),
-      );
+      await send(monitor, buildTrace(source, { attributes: AGENT }, { attributes: TOOL }, denial));
       await expect
-        .poll(() => summarize(collector, source))
+        .poll(() => summarize(monitor, source))
         .toMatchObject([{ outcomes: ['denied'], openRequests: 0 }]);
     },
   );
@@ -160,28 +155,28 @@ describe('a collector that gets traces', { concurrent: true }, () => {
   it('removes a secret from a result that is large enough for a thread', async ({ expect }) => {
     const result = `password=not-a-real-password\n${'word '.repeat(40_000)}`;
     const attributes = { ...TOOL, 'gen_ai.tool.call.result': result };
-    await send(collector, buildTrace('large', { attributes: AGENT }, { attributes }));
+    await send(monitor, buildTrace('large', { attributes: AGENT }, { attributes }));
     await expect
-      .poll(() => summarize(collector, 'large'))
+      .poll(() => summarize(monitor, 'large'))
       .toMatchObject([{ outcomes: ['completed'] }]);
-    const data = await readStored(collector);
+    const data = await readStored(monitor);
     expect(data.join()).toContain('word word');
     expect(data.join()).not.toContain('not-a-real-password');
   });
 
   it('skips a session that hooks report, and its own export', async ({ expect }) => {
     const body = { session_id: 'hooked', hook_event_name: 'UserPromptSubmit', prompt: 'Hi' };
-    await collector.call('POST /hooks/claude-code', { body });
-    await send(collector, [
+    await monitor.call('POST /hooks/claude-code', { body });
+    await send(monitor, [
       ...buildTrace('claude-code', { attributes: { ...AGENT, 'session.id': 'hooked' } }),
       ...buildTrace('renamed', { attributes: { ...AGENT, 'session.id': 'hooked' } }),
       ...buildTrace('looped', { attributes: AGENT, scope: 'aepkit' }),
       ...buildTrace('last', { attributes: AGENT }),
     ]);
-    await expect.poll(() => summarize(collector, 'last')).toHaveLength(1);
-    expect(await summarize(collector, 'claude-code')).toMatchObject([{ prompts: ['Hi'] }]);
-    expect(await summarize(collector, 'renamed')).toEqual([]);
-    expect(await summarize(collector, 'looped')).toEqual([]);
+    await expect.poll(() => summarize(monitor, 'last')).toHaveLength(1);
+    expect(await summarize(monitor, 'claude-code')).toMatchObject([{ prompts: ['Hi'] }]);
+    expect(await summarize(monitor, 'renamed')).toEqual([]);
+    expect(await summarize(monitor, 'looped')).toEqual([]);
     expect(ignoredOf('renamed')).toMatchObject([{ unit: 'turn', count: 1, remedy: undefined }]);
     expect(ignoredOf('looped')).toMatchObject([{ unit: 'span', count: 1, remedy: undefined }]);
   });
@@ -191,7 +186,7 @@ describe('a collector that gets traces', { concurrent: true }, () => {
       name,
       attributes: {},
     }));
-    await send(collector, buildTrace('shop-bot', { attributes: AGENT }, ...unknown));
+    await send(monitor, buildTrace('shop-bot', { attributes: AGENT }, ...unknown));
     expect(ignoredOf('shop-bot')).toMatchObject([
       { sender: 'anonymous', count: 2, example: 'SELECT' },
     ]);
@@ -200,18 +195,18 @@ describe('a collector that gets traces', { concurrent: true }, () => {
   it('takes gzip, and names the spans that it rejects', async ({ expect }) => {
     const spans = buildTrace('zipped', { attributes: AGENT }, { attributes: TOOL, endMs: 1 });
     const body = gzipSync(encodeTraces(spans, 'json'));
-    const response = await post(collector, body, 'json', {
+    const response = await post(monitor, body, 'json', {
       headers: { 'content-encoding': 'gzip' },
     });
     expect(response.body).toMatchObject({ partialSuccess: { rejectedSpans: '1' } });
-    await expect.poll(() => summarize(collector, 'zipped')).toMatchObject([{ turns: 1, calls: 0 }]);
+    await expect.poll(() => summarize(monitor, 'zipped')).toMatchObject([{ turns: 1, calls: 0 }]);
     expect(ignoredOf('OTLP')).toContainEqual(expect.objectContaining({ unit: 'span', count: 1 }));
   });
 
   it.for(['logs', 'metrics'])('accepts and discards %s', async (signal, { expect }) => {
     const headers = { 'content-type': CONTENT_TYPES.protobuf };
     const body = read('claude-code/02-logs.pb');
-    const response = await fetch(`${collector.url}/v1/${signal}`, {
+    const response = await fetch(`${monitor.url}/v1/${signal}`, {
       method: 'POST',
       body,
       headers,
@@ -239,7 +234,7 @@ describe('a collector that gets traces', { concurrent: true }, () => {
   ] as const)(
     'answers %s with %i, and says why in protobuf',
     async ([, status, body, headers], { expect }) => {
-      const response = await fetch(`${collector.url}/v1/traces`, {
+      const response = await fetch(`${monitor.url}/v1/traces`, {
         method: 'POST',
         body,
         headers: { 'content-type': CONTENT_TYPES.protobuf, ...headers },
@@ -252,7 +247,7 @@ describe('a collector that gets traces', { concurrent: true }, () => {
   );
 
   it('answers another content type with 415', async ({ expect }) => {
-    const response = await post(collector, Buffer.from('{}'), 'json', {
+    const response = await post(monitor, Buffer.from('{}'), 'json', {
       headers: { 'content-type': 'text/plain' },
     });
     expect(response.status).toBe(415);
@@ -260,8 +255,8 @@ describe('a collector that gets traces', { concurrent: true }, () => {
 });
 
 it('traces obey the tokens, the owner of a session, and the capture level', async () => {
-  await using collector = await startIngest({ capture: 'metadata' });
-  const owner = await connectAsOwner(collector);
+  await using monitor = await startIngest({ capture: 'metadata' });
+  const owner = await connectAsOwner(monitor);
   const as = (name: string) => ({ as: { name, scopes: ['emit' as const] } });
   const turn = (session: string) =>
     buildTrace('bot', { attributes: { ...AGENT, 'session.id': session, user_prompt: 'private' } });
@@ -272,11 +267,11 @@ it('traces obey the tokens, the owner of a session, and the capture level', asyn
       .sort();
   };
 
-  expect((await send(collector, turn('one'), { as: { scopes: ['observe'] } })).status).toBe(403);
-  expect((await send(collector, turn('one'))).status).toBe(401);
-  await send(collector, turn('one'), as('ann-laptop'));
+  expect((await send(monitor, turn('one'), { as: { scopes: ['observe'] } })).status).toBe(403);
+  expect((await send(monitor, turn('one'))).status).toBe(401);
+  await send(monitor, turn('one'), as('ann-laptop'));
   await expect.poll(list).toHaveLength(1);
-  await send(collector, [...turn('one'), ...turn('two')], as('bob-laptop'));
+  await send(monitor, [...turn('one'), ...turn('two')], as('bob-laptop'));
   await expect.poll(list).toEqual([
     ['one', 'ann-laptop', 1, null],
     ['two', 'bob-laptop', 1, null],
@@ -287,22 +282,22 @@ it.each([
   ['redacted', ['~/shop fix', 'git.example/acme/shop fix']],
   ['metadata', ['null null', 'null null']],
 ])('at the level %s, the resource of a trace gives the places %s', async (capture, expected) => {
-  await using collector = await startIngest({ capture });
+  await using monitor = await startIngest({ capture });
   const resource = {
     'service.name': 'bot',
     'vcs.ref.head.name': 'fix',
     'vcs.repository.url.full': 'https://kim:hunter2@git.example/acme/shop.git',
   };
   const inFolder = { ...resource, 'process.working_directory': '/home/kim/shop/.worktrees/fix' };
-  await send(collector, buildTrace('bot', { attributes: AGENT, resource: inFolder }));
-  await send(collector, buildTrace('bot', { attributes: AGENT, resource }));
+  await send(monitor, buildTrace('bot', { attributes: AGENT, resource: inFolder }));
+  await send(monitor, buildTrace('bot', { attributes: AGENT, resource }));
 
   const list = async () =>
-    (await summarize(collector, 'bot'))
+    (await summarize(monitor, 'bot'))
       .sort((a, b) => a.sessionId - b.sessionId)
       .map(({ project, branch }) => `${project} ${branch}`);
   await expect.poll(list).toEqual(expected);
-  expect((await readStored(collector)).join()).not.toMatch(
+  expect((await readStored(monitor)).join()).not.toMatch(
     capture === 'metadata' ? /shop|fix/ : /hunter2/,
   );
 });

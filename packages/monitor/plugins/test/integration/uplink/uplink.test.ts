@@ -29,7 +29,7 @@ beforeEach(async () => {
 });
 
 afterEach(async () => {
-  for (const collector of running.splice(0).reverse()) await collector.close();
+  for (const monitor of running.splice(0).reverse()) await monitor.close();
   await dir.remove();
 });
 
@@ -38,9 +38,9 @@ async function start(
   settings: Record<string, unknown>,
   logger?: Logger,
 ) {
-  const collector = await startPlugins(plugins, { settings, logger, store: historyStore });
-  running.push(collector);
-  return collector;
+  const monitor = await startPlugins(plugins, { settings, logger, store: historyStore });
+  running.push(monitor);
+  return monitor;
 }
 
 const startCentral = (values: object = {}) =>
@@ -51,14 +51,14 @@ function startLaptop(uplink: string, values: object = {}, logger?: Logger) {
   return start([...COMMON, retentionPlugin, uplinkPlugin], { ...settings, ...values }, logger);
 }
 
-async function ask<Answer>(collector: TestEndpoint, path: string, body?: object): Promise<Answer> {
-  return (await collector.call<Answer>(`${body ? 'POST' : 'GET'} /api/${path}`, { body })).body;
+async function ask<Answer>(monitor: TestEndpoint, path: string, body?: object): Promise<Answer> {
+  return (await monitor.call<Answer>(`${body ? 'POST' : 'GET'} /api/${path}`, { body })).body;
 }
 
 const emit = (laptop: TestEndpoint, ...events: WireEvent[]) =>
   laptop.emit(events.map(({ event }) => event));
-const readStored = (collector: TestEndpoint) =>
-  Array.fromAsync(collector.service(HISTORY)!.events(), ({ json }) => json);
+const readStored = (monitor: TestEndpoint) =>
+  Array.fromAsync(monitor.service(HISTORY)!.events(), ({ json }) => json);
 const allSent = (laptop: TestEndpoint) =>
   expect
     .poll(() => ask(laptop, 'uplink'), PATIENT)
@@ -199,7 +199,7 @@ it.each([
   ['http://team.example', {}, 'Use https'],
   ['https://me:secret@team.example', {}, 'Use token instead'],
   ['https://team.example', { 'uplink-answers': true }, 'Set uplink-capture to redacted'],
-])('a collector with the uplink %s and %j does not start', async (url, values, advice) => {
+])('a monitor with the uplink %s and %j does not start', async (url, values, advice) => {
   await expect(startLaptop(url, values)).rejects.toThrow(advice);
 });
 

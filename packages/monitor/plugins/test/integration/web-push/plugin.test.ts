@@ -105,7 +105,7 @@ it('a subscription that its service no longer knows is removed', async () => {
   expect(await sendTest()).toEqual([]);
 });
 
-it("a phone can't make the collector post to another host, or store keys that don't work", async () => {
+it("a phone can't make the monitor post to another host, or store keys that don't work", async () => {
   const phone = await pairPhone();
   using inner = await startPushService();
   const broken = { ...service.subscription, keys: { p256dh: 'a', auth: 'b' } };

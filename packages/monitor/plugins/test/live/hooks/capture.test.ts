@@ -21,7 +21,7 @@ const readCommandSettings = async (live: Live): Promise<unknown> =>
   JSON.parse(await readFile(commandSettings(live), 'utf8'));
 
 it.for([{ 'capture-category': ['tool=all'] }, { hold: ['soon'] }])(
-  'a collector with %j does not start',
+  'a monitor with %j does not start',
   async (settings) => {
     await expect(startLive(settings)).rejects.toMatchObject({ code: 'config-unreadable' });
   },

@@ -19,7 +19,7 @@ const proofs = createHookProofs(
   () => ['http://events.example:81'],
 );
 
-it('collector proves that it knows a token to a hook command that knows it', () => {
+it('monitor proves that it knows a token to a hook command that knows it', () => {
   expect(proofs.respond(mine.challenge, host)).toBe(mine.response);
 });
 
@@ -30,7 +30,7 @@ it.each([
     host,
   ],
   ['proves another nonce', mine.challenge.replace(nonce, '01K00000000000000000000002'), host],
-  ['repeats the proof of a collector', `${nonce} ${mine.response}`, host],
+  ['repeats the proof of a monitor', `${nonce} ${mine.response}`, host],
   ['sends a nonce alone', `${nonce} `, host],
   ['sends nothing', '', host],
   ['means another host', mine.challenge, 'localhost:81'],
@@ -40,11 +40,11 @@ it.each([
     'localhost:82',
   ],
   ['names no host', mine.challenge, ''],
-])('collector proves nothing to a caller that %s', (_, challenge, from) => {
+])('monitor proves nothing to a caller that %s', (_, challenge, from) => {
   expect(proofs.respond(challenge, from)).toBeUndefined();
 });
 
-it('a running collector has a file with its key and address that only the owner can read', async () => {
+it('a running monitor has a file with its key and address that only the owner can read', async () => {
   needs('file modes');
   await using dir = await tempDir();
   vi.stubEnv('XDG_DATA_HOME', dir.path).stubEnv('HOME', dir.path);

@@ -32,7 +32,7 @@ async function findSender(live: Live, session: string, secret: string, headers: 
   return live.service(HISTORY)?.findSender?.(session);
 }
 
-it('the collector proves its identity to a hook command without a token, but not to web pages', async () => {
+it('the monitor proves its identity to a hook command without a token, but not to web pages', async () => {
   await using live = await startLive({ token: TOKEN });
   const prove = (challenge: string, headers = {}) =>
     live.call('GET /hooks/claude-code', {

@@ -1,4 +1,4 @@
-// Calls that hook commands have left on disk while no collector ran.
+// Calls that hook commands have left on disk while no monitor ran.
 import { cp, mkdir, writeFile } from 'node:fs/promises';
 
 import { adapter as claudeCode } from '@aepkit/adapters/claude-code';
@@ -17,7 +17,7 @@ const records = readCalls('claude-code').map(({ payload }, index) =>
 );
 const toLines = (list: typeof records) => list.map((each) => ({ text: JSON.stringify(each) }));
 
-/** Prepares the folders of a collector, and the spool of the hooks that know its port. */
+/** Prepares the folders of a monitor, and the spool of the hooks that know its port. */
 async function prepare() {
   const dir = await tempDir();
   onTestFinished(() => dir.remove());
@@ -30,7 +30,7 @@ async function prepare() {
   };
 }
 
-it('a collector that starts stores the waiting calls in order, each once', async () => {
+it('a monitor that starts stores the waiting calls in order, each once', async () => {
   const { settings, spoolOf } = await prepare();
   const spool = await openSpool({ path: spoolOf() });
   // If the response is late, the hook command also writes its call to the spool.
@@ -47,7 +47,7 @@ it('a collector that starts stores the waiting calls in order, each once', async
   expect(stored[0]?.id).toBe(records[0]?.key);
 });
 
-it('a collector accepts the calls in a spool that an earlier release wrote', async () => {
+it('a monitor accepts the calls in a spool that an earlier release wrote', async () => {
   const { settings, spoolOf } = await prepare();
   await cp(new URL('earlier-spool', import.meta.url), spoolOf(), { recursive: true });
   await using live = await startLive(settings);
@@ -86,11 +86,11 @@ it.for(['json', 'x-ndjson'])('a new call in %s is stored after those that wait',
   expect([status, types[0], types.at(-1)]).toEqual([202, 'session.started', 'session.ended']);
 });
 
-it('a collector reports for each agent how many of its calls wait', async () => {
+it('a monitor reports for each agent how many of its calls wait', async () => {
   const { settings, ownSpool } = await prepare();
   const spool = await openSpool({ path: ownSpool });
   for (const agent of ['codex', 'pi', 'codex']) await spool.append([{ text: '{}' }], agent);
-  // The collector cannot take the calls during this delivery.
+  // The monitor cannot take the calls during this delivery.
   await spool.drain(async () => {
     await using live = await startLive(settings);
     const { body } = await live.call<{ agents: { agent: string; hooks: { waiting: number } }[] }>(
@@ -101,7 +101,7 @@ it('a collector reports for each agent how many of its calls wait', async () => 
   });
 });
 
-it('a collector runs although its spool is unusable, and leaves other spools alone', async () => {
+it('a monitor runs although its spool is unusable, and leaves other spools alone', async () => {
   const { port, settings, spoolOf } = await prepare();
   await mkdir(spoolOf(), { recursive: true });
   for (const name of ['0000000000001-aaaaaaaaaaaa-k-1-2.lines', 'x']) {

@@ -144,7 +144,7 @@ describe('hook calls that wait', () => {
 });
 
 describe('the folders', () => {
-  it('collector reads the spool folders of all its names', () => {
+  it('monitor reads the spool folders of all its names', () => {
     expect(
       spoolFolders('http://127.0.0.1:8787', {
         spool: '/s',

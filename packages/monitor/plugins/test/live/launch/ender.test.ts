@@ -35,7 +35,7 @@ it("ends the owner's process, but not for another sender's session with the same
   expect(await exited).toEqual([null, 'SIGTERM']);
 });
 
-it('a predecessor is left running if the collector stops before its successor works', async () => {
+it('a predecessor is left running if the monitor stops before its successor works', async () => {
   const ender = { end: vi.fn().mockResolvedValue(undefined) };
   const findSummary = vi
     .fn()

@@ -15,7 +15,7 @@ const SHUT_DOWN_AT = BOOTED_AT - HOUR_MS;
 /** When each session ended. */
 const ENDS = { 'quit at noon': STARTED_AT + HOUR_MS, 'ended by the shutdown': SHUT_DOWN_AT - 2000 };
 
-/** Runs a collector before the last boot and another now. Returns what the second one offers. */
+/** Runs a monitor before the last boot and another now. Returns what the second one offers. */
 async function reboot({ isOrderly }: { isOrderly: boolean }): Promise<string[]> {
   const summaries = Object.entries(ENDS).map(([session, endedAt]) => {
     const activity = { endedAt, recentTurns: [{ startedAt: STARTED_AT }] };

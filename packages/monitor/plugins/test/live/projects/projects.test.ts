@@ -29,7 +29,7 @@ it.for([
   expect(await isInProject(folder, [project])).toBe(isInside);
 });
 
-it("a relative folder isn't resolved against the collector's own", async () => {
+it("a relative folder isn't resolved against the monitor's own", async () => {
   const { project } = await findProject(process.cwd());
   expect(await isInProject('.', [project])).toBe(false);
 });

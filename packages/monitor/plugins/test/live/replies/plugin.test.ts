@@ -56,7 +56,7 @@ function createSession() {
 async function start(settings: object = { replies: true }) {
   const session = createSession();
   const dir = await tempDir();
-  const startCollector = async () => {
+  const startMonitor = async () => {
     const live = fakeLiveSessions();
     live.set(NAME);
     live.plugins.listening.add('s');
@@ -83,7 +83,7 @@ async function start(settings: object = { replies: true }) {
 
   const stage = {
     ...session,
-    ...(await startCollector()),
+    ...(await startMonitor()),
     dir,
     read: async () => (await stage.endpoint.call<ReplyState>(`GET ${PATH}`)).body,
     send: (as?: Caller) => stage.endpoint.call(`POST ${PATH}`, { as, body: REPLY }),
@@ -99,7 +99,7 @@ async function start(settings: object = { replies: true }) {
     async restart(meanwhile?: () => unknown) {
       await stage.endpoint.close();
       await meanwhile?.();
-      Object.assign(stage, await startCollector());
+      Object.assign(stage, await startMonitor());
     },
   };
   onTestFinished(async () => {

@@ -59,7 +59,7 @@ it('a round that finds every session already being polled leaves saving to the f
   expect(save).not.toHaveBeenCalled();
 });
 
-it.for(['session', 'collector'])('nothing is observed once the %s has ended', async (ended) => {
+it.for(['session', 'monitor'])('nothing is observed once the %s has ended', async (ended) => {
   const { reconciler, reconcile, tracker } = await load();
   const findChange = vi.spyOn(tracker!.checkout, 'findChange');
   if (ended === 'session') tracker!.end();

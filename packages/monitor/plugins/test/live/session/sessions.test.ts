@@ -100,7 +100,7 @@ describe('recovery', () => {
   });
 });
 
-it('a session that opens after the collector has stopped is already closed', async () => {
+it('a session that opens after the monitor has stopped is already closed', async () => {
   const live = fakeLiveSessions();
   await live.close();
   expect(live.open(named('late')).isClosed).toBe(true);

@@ -54,7 +54,7 @@ it('the agent key can only emit, as a sender of its own', async () => {
   expect((await call('emit', `${token}x`)).status).toBe(401);
 });
 
-it('the collector proves that it knows the key, without a token', async () => {
+it('the monitor proves that it knows the key, without a token', async () => {
   const { start, readKey } = await createStage();
   await using endpoint = await start();
   await endpoint.authorize({ scopes: ['emit'] });
@@ -62,7 +62,7 @@ it('the collector proves that it knows the key, without a token', async () => {
   expect(body).toEqual({ proof: createProof((await readKey()).token, 'abc') });
 });
 
-it('the key file is private, and a collector removes only its own', async () => {
+it('the key file is private, and a monitor removes only its own', async () => {
   needs('file modes');
   const { start, readKey, file } = await createStage();
   const first = await start();
@@ -84,7 +84,7 @@ it('the key is written to the data folder, even if that is the default one', asy
   expect(existsSync(join(dataFolder(), 'hook', 'agent-key'))).toBe(true);
 });
 
-it('a collector that cannot write the key says so, and runs', async () => {
+it('a monitor that cannot write the key says so, and runs', async () => {
   const { dir, start, messages } = await createStage();
   await writeFile(dir.file('hook'), '');
   await using _ = await start();

@@ -39,7 +39,7 @@ async function start({ hasProgram = true, failing = '', sources }: Options = {})
   };
 }
 
-it('the service is installed and removed without starting or stopping a collector', async () => {
+it('the service is installed and removed without starting or stopping a monitor', async () => {
   const { call, file, installCopy, readCalls } = await start();
   const before = await call('GET');
   expect(await call('PUT')).toEqual({ installed: true, file });

@@ -140,11 +140,8 @@ it.for([
   ['POST', '/agents/codex/connect', 409, 'no-hook-command'],
   ['PUT', '/agents/codex/add-ons/mcp', 409, 'no-hook-command'],
   ['POST', '/command', 409, 'no-hook-command'],
-] as const)(
-  'a collector without a program rejects %s %s',
-  async ([method, path, status, error]) => {
-    const { home, call } = await start({ hasProgram: false });
-    expect(await call(method, path)).toMatchObject({ status, body: { error } });
-    expect(await readdir(home.path)).toEqual([]);
-  },
-);
+] as const)('a monitor without a program rejects %s %s', async ([method, path, status, error]) => {
+  const { home, call } = await start({ hasProgram: false });
+  expect(await call(method, path)).toMatchObject({ status, body: { error } });
+  expect(await readdir(home.path)).toEqual([]);
+});

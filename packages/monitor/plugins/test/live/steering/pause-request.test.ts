@@ -208,7 +208,7 @@ it('a session that is already steered, or cannot wait, is not asked', async () =
   expect(all.map((each) => each.phases())).toEqual([['pausing'], ['cancelling'], [], []]);
 });
 
-it('after a crash, the next collector reports that paused agents continue', async () => {
+it('after a crash, the next monitor reports that paused agents continue', async () => {
   const { open, start, crash, world } = createStage();
   const [paused, working, foreign] = [open(), open(), open()];
   await start();

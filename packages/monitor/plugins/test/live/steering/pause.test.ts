@@ -162,7 +162,7 @@ it('at most 256 turns are paused, and the oldest one continues', async () => {
   expect(call.response).toEqual(GO);
 });
 
-it('a collector that stops lets paused agents continue, and pauses no more', async () => {
+it('a monitor that stops lets paused agents continue, and pauses no more', async () => {
   const { session, live, world } = await startStage();
   await session.pause();
   const call = await session.arrive();

@@ -17,7 +17,7 @@ const TURNS = [
   { number: 3, run: 'run-3', outcome: 'working' },
 ] as const;
 
-/** Starts a session that a target has claimed. With `isLocal`, that is the collector itself. */
+/** Starts a session that a target has claimed. With `isLocal`, that is the monitor itself. */
 async function start({ accepts = ALL, isLocal = false, sender = OWNER, ack = 'accepted' } = {}) {
   const stage = await startStage();
   const { endpoint, session, world } = stage;
@@ -105,7 +105,7 @@ it('a session of hooks that has ended offers nothing', async () => {
   expect(await read()).toEqual({ stop: null, pause: false });
 });
 
-it('a reader is offered nothing, and makes the collector search no terminal', async () => {
+it('a reader is offered nothing, and makes the monitor search no terminal', async () => {
   const { read, findTerminal } = await start({ isLocal: true });
   expect(await read({ scopes: ['observe'] })).toEqual({ stop: null, pause: false });
   expect(findTerminal).not.toHaveBeenCalled();

@@ -15,7 +15,7 @@ import { FIND_TERMINAL, type FindTerminal } from '../../../src/live/terminal/ind
 import { fakeLiveSessions, fakeSessions, type FakeSummary } from '../fakes.js';
 
 export const HALF_HOUR_MS = 1_800_000;
-/** The part of a hook's wait that the collector keeps for stopping the turn. */
+/** The part of a hook's wait that the monitor keeps for stopping the turn. */
 export const STOP_MARGIN_MS = 15_000;
 
 const agents = await Promise.all([...AGENTS.values()].map((load) => load()));
@@ -169,7 +169,7 @@ export function createStage() {
       onTestFinished(() => started.close());
       return (endpoint = started);
     },
-    /** Starts the next collector. The previous one gets no chance to store anything. */
+    /** Starts the next monitor. The previous one gets no chance to store anything. */
     async crash() {
       const names = live.list();
       live = createLive();

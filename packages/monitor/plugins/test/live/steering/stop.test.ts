@@ -246,7 +246,7 @@ it.for<[string, Change]>([
     ({ live, session }) => live.set(session.name, { observe: () => ({ state: 'busy', since: 0 }) }),
   ],
   ['the session has ended', ({ live, session }) => live.end(session.name)],
-  ['the collector has stopped', ({ live }) => live.close()],
+  ['the monitor has stopped', ({ live }) => live.close()],
   [
     'the next turn has begun',
     async ({ session }) => {

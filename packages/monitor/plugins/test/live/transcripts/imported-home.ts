@@ -17,7 +17,7 @@ export let home: string;
 export let api: Client;
 export let hook: Live['post'];
 
-/** Gives each test of a file a new home folder. All of them share one collector. */
+/** Gives each test of a file a new home folder. All of them share one monitor. */
 export function useImports(): void {
   beforeAll(async () => {
     const dir = await tempDir();

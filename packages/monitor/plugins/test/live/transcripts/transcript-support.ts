@@ -95,7 +95,7 @@ interface PartOptions {
   readonly ceiling?: Capture;
 }
 
-/** Returns the parts of a collector that read transcripts. They work in this thread, on sources. */
+/** Returns the parts of a monitor that read transcripts. They work in this thread, on sources. */
 export function createDeps({
   adapter,
   history,
@@ -121,7 +121,7 @@ export function createDeps({
   };
 }
 
-/** A collector without its server, beside an agent that has a past. */
+/** A monitor without its server, beside an agent that has a past. */
 export async function withMachine<T>(
   use: (machine: Machine) => Promise<T>,
   { adapter, variable, folder } = CLAUDE,

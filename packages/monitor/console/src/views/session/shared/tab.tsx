@@ -100,7 +100,7 @@ export function Footer({ session, children }: { session?: Session; children: Com
   return (
     <div class="session-footer">
       <div class="floating">{children}</div>
-      {/* Only the owner's sessions run on the collector's machine. */}
+      {/* Only the owner's sessions run on the monitor's machine. */}
       {session?.sender === OWNER && <ReplyBox session={session} />}
     </div>
   );

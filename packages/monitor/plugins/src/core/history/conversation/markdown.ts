@@ -135,7 +135,7 @@ function toLine(text: string): string {
   return text.replace(/[\s\u0085]+/g, ' ').trim();
 }
 
-/** Exports get shared, so they don't use the collector's time zone. */
+/** Exports get shared, so they don't use the monitor's time zone. */
 function formatUtc(time: number): string {
   return `${new Date(time).toISOString().slice(0, 16).replace('T', ' ')} UTC`;
 }

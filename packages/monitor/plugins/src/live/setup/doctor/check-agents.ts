@@ -45,9 +45,9 @@ export async function* checkAgents(
   if (!isConnected) yield warning('no agent is connected', 'Run: aep setup');
 }
 
-/** Returns a client for the collector that hooks send to, if there is one. */
-function connect({ collector, remote }: DoctorContext) {
-  const target = remote ?? collector;
+/** Returns a client for the monitor that hooks send to, if there is one. */
+function connect({ collector: monitor, remote }: DoctorContext) {
+  const target = remote ?? monitor;
   if (target === undefined) return undefined;
   return createClient({
     ...target,

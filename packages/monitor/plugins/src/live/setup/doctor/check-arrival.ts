@@ -9,13 +9,13 @@ export interface WorkingHooks {
   readonly agent: string;
   readonly status: HookStatus;
   readonly isOfProject: boolean;
-  /** The hook folder of the user's collector. */
+  /** The hook folder of the user's monitor. */
   readonly ownFolder: string;
 }
 
 /**
  * Sends a test call through the hooks, and reports when the agent last made one. Yields nothing if
- * the collector is unreachable or doesn't accept hook calls.
+ * the monitor is unreachable or doesn't accept hook calls.
  */
 export async function* checkArrival(
   api: Pick<Client, 'call'> | undefined,
@@ -78,7 +78,7 @@ function* checkSignals(title: string, { signals }: HookState): Generator<Finding
 }
 
 async function readState(api: Pick<Client, 'call'>, agent: string): Promise<HookState | undefined> {
-  // A separate check reports why the collector is unreachable.
+  // A separate check reports why the monitor is unreachable.
   const response = await api.call('GET /api/agents').catch(() => undefined);
   return response?.agents.find((each) => each.agent === agent)?.hooks;
 }

@@ -5,7 +5,7 @@ import { readCommandSettings } from '@aepkit/agents/hook-client/protocol';
 import { Service } from '@aepkit/agents/installation/service';
 import { type DoctorContext, type Finding, ok, problem, warning } from '@aepkit/plugin/doctor';
 
-/** Checks that hooks start the collector, unless the login service does. */
+/** Checks that hooks start the monitor, unless the login service does. */
 export function* checkStart(
   { data, autostart }: { readonly data?: string | undefined; readonly autostart: boolean },
   { remote }: DoctorContext,

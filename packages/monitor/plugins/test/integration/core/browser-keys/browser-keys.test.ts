@@ -14,7 +14,7 @@ import { expect, it, onTestFinished } from 'vitest';
 import { auditPlugin, browserKeysPlugin, pageAddress } from '../../../../src/core/index.js';
 import { startHistory } from '../../../core/support.js';
 
-function startCollector(settings: Record<string, unknown>): Promise<TestEndpoint> {
+function startMonitor(settings: Record<string, unknown>): Promise<TestEndpoint> {
   return startHistory(settings, [browserKeysPlugin]);
 }
 
@@ -28,9 +28,9 @@ async function ownerOf(data: string): Promise<string> {
 
 it('a browser trades a code for a key once, signs in after a restart, and loses rights and streams when its key is removed', async () => {
   await using dir = await tempDir();
-  const start = (port: number): Promise<TestEndpoint> => startCollector({ port, data: dir.path });
-  let collector = await start(await reservePort());
-  const { url, port } = collector;
+  const start = (port: number): Promise<TestEndpoint> => startMonitor({ port, data: dir.path });
+  let monitor = await start(await reservePort());
+  const { url, port } = monitor;
   const code = await codeOf(url, await ownerOf(dir.path));
   const browser = await createBrowser(url, code);
   expect([
@@ -44,9 +44,9 @@ it('a browser trades a code for a key once, signs in after a restart, and loses 
   );
   // It could otherwise make keys that outlast its own.
   expect((await call(url, 'POST', 'browser-keys/codes', { token: first })).status).toBe(403);
-  await collector.close();
+  await monitor.close();
 
-  collector = await start(port);
+  monitor = await start(port);
   expect((await call(url, 'GET', 'browser-keys', { token: first })).status).toBe(401);
   const again = await browser.signIn(url);
   expect((await call(url, 'GET', 'browser-keys', { token: again.body.token })).status).toBe(200);
@@ -67,27 +67,27 @@ it('a browser trades a code for a key once, signs in after a restart, and loses 
     (await browser.signIn(url)).status,
   ]).toEqual([401, 403]);
   for (const stream of streams) await expect(stream.text()).rejects.toThrow();
-  await collector.close();
+  await monitor.close();
 });
 
-it('the key of a browser works for no collector at another address, even if another program passes on its signature', async () => {
+it('the key of a browser works for no monitor at another address, even if another program passes on its signature', async () => {
   await using dir = await tempDir();
-  const first = await startCollector({ port: 0, data: dir.path });
+  const first = await startMonitor({ port: 0, data: dir.path });
   const code = await codeOf(first.url, await ownerOf(dir.path));
   const browser = await createBrowser(first.url, code);
   await first.close();
-  const second = await startCollector({ port: 0, data: dir.path });
+  const second = await startMonitor({ port: 0, data: dir.path });
   for (const origin of [first.url, second.url]) {
     expect((await browser.signIn(second.url, { origin })).status).toBe(403);
   }
   await second.close();
 });
 
-it('a browser has the rights of the token that let it in, while the collector knows that token', async () => {
+it('a browser has the rights of the token that let it in, while the monitor knows that token', async () => {
   await using dir = await tempDir();
   const token = 'a-configured-token-0123456789';
   const port = await reservePort();
-  const first = await startCollector({ port, data: dir.path, token });
+  const first = await startMonitor({ port, data: dir.path, token });
   const code = await codeOf(first.url, token);
   const browser = await createBrowser(first.url, code);
   const { body } = await browser.signIn(first.url);
@@ -96,7 +96,7 @@ it('a browser has the rights of the token that let it in, while the collector kn
     (await call(first.url, 'GET', 'browser-keys', { token: body.token })).status,
   ]).toEqual([200, 403]);
   await first.close();
-  const second = await startCollector({
+  const second = await startMonitor({
     port,
     data: dir.path,
     token: 'another-token-with-the-same-name',
@@ -109,8 +109,8 @@ it('a browser has the rights of the token that let it in, while the collector kn
 it('neither a stranger on the network nor a guest with many browsers can sign the owner out', async () => {
   await using dir = await tempDir();
   const token = 'a-configured-token-0123456789';
-  const collector = await startCollector({ port: 0, data: dir.path, token });
-  const { url } = collector;
+  const monitor = await startMonitor({ port: 0, data: dir.path, token });
+  const { url } = monitor;
   const browser = await createBrowser(url, await codeOf(url, await ownerOf(dir.path)));
   await fetch(url, { headers: { 'service-worker': 'script', 'x-forwarded-for': '192.0.2.1' } });
   for (let count = 0; count < 100; count++) await createBrowser(url, await codeOf(url, token));
@@ -118,44 +118,44 @@ it('neither a stranger on the network nor a guest with many browsers can sign th
   expect(
     (await call(url, 'GET', 'browser-keys', { token: body.token })).body.browserKeys,
   ).toHaveLength(100);
-  await collector.close();
+  await monitor.close();
 });
 
 it("a read-only token that asks for many codes cancels neither the owner's code nor its log entry", async () => {
-  await using collector = await startHistory({}, [auditPlugin, browserKeysPlugin]);
-  const code = await codeOf(collector.url, await ownerOf(collector.data));
+  await using monitor = await startHistory({}, [auditPlugin, browserKeysPlugin]);
+  const code = await codeOf(monitor.url, await ownerOf(monitor.data));
   for (let count = 0; count < 120; count++) {
-    await collector.call('POST /api/browser-keys/codes', { as: { scopes: ['observe'] } });
+    await monitor.call('POST /api/browser-keys/codes', { as: { scopes: ['observe'] } });
   }
-  const { body } = await collector.call<{ entries: { by: string }[] }>('GET /api/audit');
+  const { body } = await monitor.call<{ entries: { by: string }[] }>('GET /api/audit');
   expect(new Set(body.entries.map(({ by }) => by)).size).toBe(2);
-  expect((await createBrowser(collector.url, code)).status).toBe(201);
+  expect((await createBrowser(monitor.url, code)).status).toBe(201);
 });
 
 it('a phone that the owner lets in can read, but is not the owner, even if a proxy hides itself', async () => {
   await using dir = await tempDir();
   const origin = 'https://aep.example';
-  const collector = await startCollector({
+  const monitor = await startMonitor({
     port: 0,
     data: dir.path,
     token: 't'.repeat(32),
     'tls-proxy': true,
     'public-url': [origin],
   });
-  const { url } = collector;
+  const { url } = monitor;
   const phone = await createBrowser(url, await codeOf(url, await ownerOf(dir.path)), origin);
   const { token } = (await phone.signIn(url, { origin })).body;
   expect([
     (await call(url, 'GET', 'sessions', { token })).status,
     (await call(url, 'GET', 'browser-keys', { token })).status,
   ]).toEqual([200, 403]);
-  await collector.close();
+  await monitor.close();
 });
 
 it('a browser on another forwarded port gets the right ssh command, and its code stays valid', async () => {
   await using dir = await tempDir();
-  await using collector = await startCollector({ port: 0, data: dir.path });
-  const { url, port } = collector;
+  await using monitor = await startMonitor({ port: 0, data: dir.path });
+  const { url, port } = monitor;
   const code = await codeOf(url, await ownerOf(dir.path));
   const tunnel = createServer((socket) =>
     pipeline(socket, connect(port, '127.0.0.1'), socket, () => undefined),

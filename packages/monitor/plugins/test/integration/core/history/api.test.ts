@@ -4,16 +4,16 @@ import { beforeAll, beforeEach, describe, expect, it, vi } from 'vitest';
 
 import { ndjson, post, startHistory } from '../../../core/support.js';
 
-let collector: TestEndpoint;
+let monitor: TestEndpoint;
 let owner: Record<string, string>;
 
 /**
- * Starts a collector with one session, and returns its teardown. Suites that only read share one,
+ * Starts a monitor with one session, and returns its teardown. Suites that only read share one,
  * and the others start one for each test.
  */
 async function startShop(): Promise<() => Promise<void>> {
-  collector = await startHistory();
-  owner = await collector.authorize('owner');
+  monitor = await startHistory();
+  owner = await monitor.authorize('owner');
   const time = new Date().toISOString();
   const event = (seq: number, type: string, data: object) =>
     buildWire({
@@ -27,7 +27,7 @@ async function startShop(): Promise<() => Promise<void>> {
       time,
     });
   await post(
-    collector.url,
+    monitor.url,
     ndjson([
       event(0, 'session.started', { cwd: '~/code/shop' }),
       event(1, 'run.started', { prompt: 'Add a test' }),
@@ -39,14 +39,14 @@ async function startShop(): Promise<() => Promise<void>> {
   await vi.waitFor(async () => {
     expect((await get('search?text=rule')).body.results).toHaveLength(1);
   }, 20_000);
-  return () => collector.close();
+  return () => monitor.close();
 }
 
 async function get(
   path: string,
   headers: Readonly<Record<string, string>> = owner,
 ): Promise<{ status: number; body: Record<string, never> }> {
-  const response = await fetch(`${collector.url}/api/${path}`, { headers });
+  const response = await fetch(`${monitor.url}/api/${path}`, { headers });
   return { status: response.status, body: (await response.json()) as Record<string, never> };
 }
 
@@ -158,7 +158,7 @@ describe('/api/requests', () => {
         capture: 'redacted',
         time: new Date().toISOString(),
       });
-    await post(collector.url, ndjson(steps.map(send)));
+    await post(monitor.url, ndjson(steps.map(send)));
     expect((await get('requests')).body.requests).toMatchObject([
       {
         command: 'rm lockfile',
@@ -184,7 +184,7 @@ describe('/api/requests', () => {
     const time = (seq: number) => new Date(start + seq * 1000).toISOString();
     const send = (step: object, seq: number) =>
       buildWire({ ...step, session: 'late', seq, time: time(seq) });
-    await post(collector.url, ndjson(steps.map(send)));
+    await post(monitor.url, ndjson(steps.map(send)));
     expect((await get('requests')).body.requests).toMatchObject([
       { event: 'second' },
       { event: 'copy', askedAt: start },
@@ -197,9 +197,9 @@ describe('/api/changes', () => {
 
   it('/api/changes sends the sessions that changed after a revision, each in its latest state', async () => {
     const { revision } = (await get('sessions')).body as unknown as { revision: number };
-    const response = await fetch(`${collector.url}/api/changes?after=${revision}`);
+    const response = await fetch(`${monitor.url}/api/changes?after=${revision}`);
     await post(
-      collector.url,
+      monitor.url,
       ndjson(
         [0, 1, 2].map((seq) =>
           buildWire({
@@ -232,7 +232,7 @@ describe('names, pins and what was seen', () => {
     body: object,
     headers: Readonly<Record<string, string>> = owner,
   ): Promise<{ status: number; body: unknown }> => {
-    const response = await fetch(`${collector.url}/api/${path}`, {
+    const response = await fetch(`${monitor.url}/api/${path}`, {
       method: 'PUT',
       body: JSON.stringify(body),
       headers,
@@ -292,11 +292,11 @@ describe('/api/delete', () => {
     body: unknown,
     headers: Readonly<Record<string, string>> = owner,
   ): Promise<Response> =>
-    fetch(`${collector.url}/api/delete`, { method: 'POST', body: JSON.stringify(body), headers });
+    fetch(`${monitor.url}/api/delete`, { method: 'POST', body: JSON.stringify(body), headers });
 
   it('/api/delete lets only the owner delete a session', async () => {
     await post(
-      collector.url,
+      monitor.url,
       ndjson([
         buildWire({
           session: 'private',
@@ -338,7 +338,7 @@ describe('sessions of the past', () => {
         time: `2026-01-01T${time}:00Z`,
       }),
     );
-    await post(collector.url, ndjson(events));
+    await post(monitor.url, ndjson(events));
     await vi.waitFor(async () => {
       const { body } = await get('sessions/2');
       expect(body.turns).toMatchObject([{ run: 'r0' }, { run: 'r2' }, { run: 'r1' }]);

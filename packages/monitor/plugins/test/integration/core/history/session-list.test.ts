@@ -38,7 +38,7 @@ function session(name: string, at: number, steps: readonly Step[], more: object 
 }
 
 interface Started extends AsyncDisposable {
-  readonly collector: TestEndpoint;
+  readonly monitor: TestEndpoint;
   readonly api: Client;
   add(events: readonly WireEvent[]): Promise<void>;
   list(query?: Input<'GET /api/sessions'>): Promise<string[]>;
@@ -46,25 +46,25 @@ interface Started extends AsyncDisposable {
 }
 
 async function start(...sessions: readonly WireEvent[][]): Promise<Started> {
-  const collector = await startHistory();
-  const headers = await collector.authorize('owner');
-  const api = createClient({ url: collector.url, token: headers.authorization?.split(' ')[1] });
+  const monitor = await startHistory();
+  const headers = await monitor.authorize('owner');
+  const api = createClient({ url: monitor.url, token: headers.authorization?.split(' ')[1] });
   const add = async (events: readonly WireEvent[]) => {
     for (let from = 0; from < events.length; from += 500) {
       const body = ndjson(events.slice(from, from + 500));
-      expect((await post(collector.url, body, headers)).status).toBe(202);
+      expect((await post(monitor.url, body, headers)).status).toBe(202);
     }
   };
   await add(sessions.flat());
   return {
-    collector,
+    monitor,
     api,
     add,
     list: async (query = {}) =>
       (await api.call('GET /api/sessions', query)).sessions.map((each) => each.session),
     search: async (query) =>
       (await api.call('GET /api/search', query)).results.map((each) => each.session.session),
-    [Symbol.asyncDispose]: () => collector.close(),
+    [Symbol.asyncDispose]: () => monitor.close(),
   };
 }
 
@@ -159,7 +159,7 @@ describe('a history with four sessions', () => {
   });
 
   it('without a token, no request reveals a title, a project or a branch', async () => {
-    const get = (path: string) => fetch(`${history.collector.url}/api/${path}`);
+    const get = (path: string) => fetch(`${history.monitor.url}/api/${path}`);
     for (const path of ['sessions?limit=1', 'sessions/1', 'facets']) {
       const text = await (await get(path)).text();
       expect(text).toContain('"cost"');

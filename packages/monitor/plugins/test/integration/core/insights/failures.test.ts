@@ -6,9 +6,9 @@ import { startHistory } from '../../../core/support.js';
 
 /** Returns `name: error ×failures` for each finding. */
 async function findFailures(sessions: readonly Session[]): Promise<string[]> {
-  await using collector = await startHistory();
-  await store(collector, sessions);
-  const { rows } = (await readInsights(collector)).failures;
+  await using monitor = await startHistory();
+  await store(monitor, sessions);
+  const { rows } = (await readInsights(monitor)).failures;
   return rows.map(({ name, otherNames, error, failures }) => {
     return `${name}${otherNames > 0 ? ` +${otherNames}` : ''}: ${error} ×${failures}`;
   });
@@ -173,16 +173,16 @@ it.each([
 });
 
 it('a finding names a project only if that has the majority, and then a command from there', async () => {
-  await using collector = await startHistory();
+  await using monitor = await startHistory();
   const fail = (project: string, command: string) =>
     new Session({ project }).run('ls').fail(command, 'Error: no token');
-  const readRows = async () => (await readInsights(collector)).failures.rows;
-  await store(collector, [fail('~/blog', 'publish'), fail('~/docs', 'publish')]);
-  await store(collector, [fail('~/shop', 'seed-a'), fail('~/shop', 'seed-b')]);
+  const readRows = async () => (await readInsights(monitor)).failures.rows;
+  await store(monitor, [fail('~/blog', 'publish'), fail('~/docs', 'publish')]);
+  await store(monitor, [fail('~/shop', 'seed-a'), fail('~/shop', 'seed-b')]);
   const calls = Array.from({ length: 4 }, () => ({ turn: 1, call: 2 }));
   expect(await readRows()).toMatchObject([{ project: null, name: 'publish', calls }]);
 
-  await store(collector, [fail('~/shop', 'seed-c')]);
+  await store(monitor, [fail('~/shop', 'seed-c')]);
   const name = expect.stringMatching(/^seed/) as string;
   expect(await readRows()).toMatchObject([{ project: '~/shop', name }]);
 });

@@ -21,13 +21,13 @@ async function postLongAgo(url: string, events: readonly WireEvent[]): Promise<v
 }
 
 it('deletes sessions that are older than the settings allow, but no pinned ones', async () => {
-  await using collector = await startRetention({});
-  const send = async (route: string, body?: object) => (await collector.call(route, { body })).body;
+  await using monitor = await startRetention({});
+  const send = async (route: string, body?: object) => (await monitor.call(route, { body })).body;
   const start = (session: string) => buildWire({ session, time: '2999-01-01T00:00:00Z' });
-  await postLongAgo(collector.url, [start('pinned'), start('old')]);
-  await post(collector.url, ndjson([start('new')]));
+  await postLongAgo(monitor.url, [start('pinned'), start('old')]);
+  await post(monitor.url, ndjson([start('new')]));
   await send('PUT /api/sessions/1/marks', { pinned: true });
-  await collector.configure({ 'keep-days': 30 });
+  await monitor.configure({ 'keep-days': 30 });
   expect(await send('POST /api/prune', {})).toEqual({ sessions: 1, events: 1 });
   await expect
     .poll(() => send('GET /api/sessions'))
@@ -35,11 +35,11 @@ it('deletes sessions that are older than the settings allow, but no pinned ones'
 });
 
 it('a new limit needs no restart, and deletes nothing before it is applied', async () => {
-  await using collector = await startRetention({});
-  await postLongAgo(collector.url, [buildWire({ session: 'old' })]);
-  await collector.configure({ 'keep-days': 1 });
-  expect((await collector.call('GET /api/storage')).body).toMatchObject({ sessions: 1 });
-  expect((await collector.call('POST /api/prune')).body).toMatchObject({ sessions: 1 });
+  await using monitor = await startRetention({});
+  await postLongAgo(monitor.url, [buildWire({ session: 'old' })]);
+  await monitor.configure({ 'keep-days': 1 });
+  expect((await monitor.call('GET /api/storage')).body).toMatchObject({ sessions: 1 });
+  expect((await monitor.call('POST /api/prune')).body).toMatchObject({ sessions: 1 });
 });
 
 it('a start that fails deletes no sessions', async () => {
@@ -79,13 +79,13 @@ it.each([
   replaceBuiltins(promises, { statfs });
   const { logger, messages } = watchLogger();
   const options = { settings: { 'keep-mb': mb }, store: historyStore, logger };
-  await using _collector = await startPlugins([apiPlugin, retentionPlugin], options);
+  await using _monitor = await startPlugins([apiPlugin, retentionPlugin], options);
   expect(messages.filter(([text]) => text.includes('Lower keep-mb'))).toHaveLength(count);
 });
 
 const DAY_MS = 86_400_000;
 
-/** A history with one session of today. `run` starts a collector that many days later. */
+/** A history with one session of today. `run` starts a monitor that many days later. */
 async function withSession() {
   const dir = await tempDir();
   const today = Date.now();
@@ -99,10 +99,10 @@ async function withSession() {
 
   return async function run(day: number, query = '') {
     vi.setSystemTime(today + day * DAY_MS);
-    await using collector = await startRetention({ data: dir.path, 'keep-days': 20 });
-    expect((await collector.call(`POST /api/prune${query}`)).status).toBe(200);
-    const { body } = await collector.call<{ sessions: number }>('GET /api/storage');
-    return { sessions: body.sessions, notices: collector.host.notices.list().map(({ id }) => id) };
+    await using monitor = await startRetention({ data: dir.path, 'keep-days': 20 });
+    expect((await monitor.call(`POST /api/prune${query}`)).status).toBe(200);
+    const { body } = await monitor.call<{ sessions: number }>('GET /api/storage');
+    return { sessions: body.sessions, notices: monitor.host.notices.list().map(({ id }) => id) };
   };
 }
 
@@ -134,11 +134,11 @@ it('deletes after a long break without being asked once keep-days have passed ag
 });
 
 it('notices a jump while it runs', async () => {
-  await using collector = await startRetention({ 'keep-days': 20 });
-  await collector.emit([buildWire().event]);
-  await collector.call('POST /api/prune');
+  await using monitor = await startRetention({ 'keep-days': 20 });
+  await monitor.emit([buildWire().event]);
+  await monitor.call('POST /api/prune');
   vi.setSystemTime(Date.now() + 365 * DAY_MS);
-  const pruned = await collector.call('POST /api/prune').finally(() => vi.useRealTimers());
+  const pruned = await monitor.call('POST /api/prune').finally(() => vi.useRealTimers());
   expect(pruned.body).toMatchObject({ sessions: 0 });
 });
 
@@ -146,15 +146,15 @@ it.each([
   ['POST /api/delete', { sessionIds: [1] }],
   ['POST /api/prune', undefined],
 ])('%s removes the session from the state of plugins', async (route, body) => {
-  await using collector = await startRetention({ 'keep-days': 20 });
+  await using monitor = await startRetention({ 'keep-days': 20 });
   const [old, kept] = [buildWire({ session: 'old' }), buildWire({ session: 'kept' })];
-  await postLongAgo(collector.url, [old]);
-  await post(collector.url, ndjson([kept]));
+  await postLongAgo(monitor.url, [old]);
+  await post(monitor.url, ndjson([kept]));
   const schema = (value: unknown): value is object => value !== null;
-  const notes = await collector.host.state.open({ name: 'notes', schema, ifLost: '' });
+  const notes = await monitor.host.state.open({ name: 'notes', schema, ifLost: '' });
   const { agent } = old.event;
   await notes.save({ sessions: ['old', 'kept'].map((session) => ({ agent, session })) });
 
-  await collector.call(route, { body });
+  await monitor.call(route, { body });
   expect(notes.value).toEqual({ sessions: [{ agent, session: 'kept' }] });
 });

@@ -54,7 +54,7 @@ interface Bench {
   readonly hub: Hub;
   sessions: Sessions;
   approvals: Approvals;
-  /** Ends the approvals and their claims, as the end of a collector does. */
+  /** Ends the approvals and their claims, as the end of a monitor does. */
   stop(): void;
   /** Ends the approvals and starts new ones, with adapters that know no session. */
   restart(instance?: string): void;
@@ -549,7 +549,7 @@ describe('the wait of a permission prompt', () => {
     [60_000, 90_000],
     [5_000, 5_000],
   ])(
-    'a pending approval uses the shorter timeout of hook and collector: %i ms',
+    'a pending approval uses the shorter timeout of hook and monitor: %i ms',
     async (ms, waitMs) => {
       await bench(async (fixture) => {
         const { request, answer } = await fixture.hold(asks({ turn_id: 'x' }), {
@@ -705,7 +705,7 @@ describe('the wait of a permission prompt', () => {
     },
   );
 
-  it('a pending approval ends immediately when the collector stops, and later commands are rejected', async () => {
+  it('a pending approval ends immediately when the monitor stops, and later commands are rejected', async () => {
     await bench(async (fixture) => {
       const { request, answer } = await fixture.hold();
       fixture.stop();
@@ -730,7 +730,7 @@ describe('a hook command that loses its connection', () => {
   it.each<[string, (fixture: Bench, pending: PendingApproval) => void]>([
     ['a restart', (fixture) => fixture.restart()],
     ['a broken connection', (_, pending) => pending.abandon()],
-    ['a break that the collector has not noticed', () => undefined],
+    ['a break that the monitor has not noticed', () => undefined],
   ])('a prompt keeps its id and can be answered after %s', async (_, interrupt) => {
     await bench(async (fixture) => {
       const { key, request, pending } = await fixture.hold();
@@ -912,7 +912,7 @@ describe('a hook command that loses its connection', () => {
     });
   });
 
-  it('a collector leaves the requests alone that wait at another one', async () => {
+  it('a monitor leaves the requests alone that wait at another one', async () => {
     await bench(async (fixture) => {
       await fixture.hold();
       fixture.restart('central');

@@ -161,7 +161,7 @@ it('after a restart, a request whose secret is forgotten can still be seen and a
   expect(JSON.stringify(await live.stored())).not.toContain('tiger');
 });
 
-it('a live transcript reminds the collector of secrets that no hook has shown it', async () => {
+it('a live transcript reminds the monitor of secrets that no hook has shown it', async () => {
   await using home = await tempDir();
   vi.stubEnv('CLAUDE_CONFIG_DIR', home.file('.claude'));
   onTestFinished(() => void vi.unstubAllEnvs());

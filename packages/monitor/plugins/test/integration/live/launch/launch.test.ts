@@ -85,7 +85,7 @@ describe('interrupted sessions', SLOW, () => {
     return { machine, kill, list };
   }
 
-  it('offers a session whose agent died with the collector, until it is dismissed', async () => {
+  it('offers a session whose agent died with the monitor, until it is dismissed', async () => {
     const { machine, kill, list } = await startTwoSessions();
     await machine.restart();
     expect(await list()).toEqual([]);

@@ -60,7 +60,7 @@ async function startProcess() {
   };
 }
 
-/** A collector without its server, and a new session. */
+/** A monitor without its server, and a new session. */
 async function follow(agent = 'claude-code') {
   sessions += 1;
   const session = `s${sessions}`;
@@ -93,7 +93,7 @@ async function follow(agent = 'claude-code') {
     const reconciler = new Reconciler({ ...liveDeps, trackers });
     return { hookIngest, trackers, reconciler, table };
   }
-  let collector = await start();
+  let monitor = await start();
 
   function read(process: string, name: string, members: object = {}, time = BEFORE) {
     const payload = { session_id: session, hook_event_name: name, ...members };
@@ -102,13 +102,13 @@ async function follow(agent = 'claude-code') {
 
   async function hook(process: string, name: string, members: object = {}, time = BEFORE) {
     const record = read(process, name, members, time);
-    const events = await collector.hookIngest.take(record, FROM_HOOKS);
+    const events = await monitor.hookIngest.take(record, FROM_HOOKS);
     const named = ownString(members, 'transcript_path') ?? transcript;
-    collector.trackers.setPaths(record, { transcript: named, folder: undefined });
+    monitor.trackers.setPaths(record, { transcript: named, folder: undefined });
     return events;
   }
 
-  const current = () => collector.table.get({ agent, session })!;
+  const current = () => monitor.table.get({ agent, session })!;
 
   return {
     session,
@@ -118,12 +118,12 @@ async function follow(agent = 'claude-code') {
     /** Delivers calls in one batch, as a spool does, and returns the types of their Events. */
     async send(...calls: [process: { name: string }, hook: string][]) {
       const records = calls.map(([process, name]) => read(process.name, name));
-      const { events } = await collector.hookIngest.takeRead(records, FROM_HOOKS);
+      const { events } = await monitor.hookIngest.takeRead(records, FROM_HOOKS);
       return events.map(({ event }) => event.type);
     },
     running: () => current().running,
-    trackers: () => collector.trackers,
-    table: () => collector.table,
+    trackers: () => monitor.trackers,
+    table: () => monitor.table,
     mayStillWait: (request: AepEvent) => mayStillWait(request, current().observe()),
     mayBeExiting: () => current().tracker?.mayBeExiting(current().observe()),
     /** Starts a turn that asks, and returns its request. */
@@ -140,14 +140,14 @@ async function follow(agent = 'claude-code') {
     /** Returns the types of the Events that one look adds. */
     async look() {
       const before = await Array.fromAsync(history.events({ session }));
-      await collector.reconciler.pollAll();
+      await monitor.reconciler.pollAll();
       const after = await Array.fromAsync(history.events({ session }));
       return after.slice(before.length).map(({ event }) => event.type);
     },
     async restart(meanwhile: () => unknown) {
-      await collector.reconciler.close();
+      await monitor.reconciler.close();
       await meanwhile();
-      collector = await start();
+      monitor = await start();
     },
   };
 }
@@ -204,7 +204,7 @@ describe('the reconciler, with /proc of Linux', () => {
     expect(live.table().find(name)).toBeUndefined();
   });
 
-  it('notices Esc that came while no collector ran', async () => {
+  it('notices Esc that came while no monitor ran', async () => {
     const [live, process] = await Promise.all([follow(), startProcess()]);
     await live.ask(process.name);
     await live.restart(() => live.setStatus(process.pid, { status: 'idle' }));

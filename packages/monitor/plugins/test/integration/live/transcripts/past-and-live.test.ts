@@ -18,7 +18,7 @@ import { createDeps } from '../../../live/transcripts/transcript-support.js';
 vi.setConfig({ testTimeout: 60_000 });
 const PATIENT = { timeout: 40_000 };
 
-/** A collector without its server, beside an agent that has written its recorded session. */
+/** A monitor without its server, beside an agent that has written its recorded session. */
 async function machine(agent: string, variable: string, folder: string) {
   const dir = await tempDir();
   const recordings = recordingsOf(agent);

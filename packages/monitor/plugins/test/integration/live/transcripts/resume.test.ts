@@ -43,7 +43,7 @@ async function copyRecordings(home: string): Promise<void> {
   }
 }
 
-async function openCollector(data: string, isStored = (_event: AepEvent) => true) {
+async function openMonitor(data: string, isStored = (_event: AepEvent) => true) {
   const levels = resolveCeilings({ ceiling: 'redacted' });
   mkdirSync(data, { recursive: true });
   const history = await openHistory({ path: join(data, 'history.sqlite') });
@@ -104,7 +104,7 @@ async function readResults({ data, history }: { data: string; history: History }
 
 /** Leaves the turns without their calls, and each file in a state that this version lacks. */
 async function importPartly(data: string): Promise<void> {
-  await using partial = await openCollector(data, ({ type }) =>
+  await using partial = await openMonitor(data, ({ type }) =>
     /(?:^|\.)(?:session\.|run\.|delegation\.|message\.submitted)/.test(type),
   );
   partial.imports.start({});
@@ -123,12 +123,12 @@ it("another version's unfinished import completes by itself, with the Events, co
   for (const { hookSettings } of AGENTS) vi.stubEnv(hookSettings.folderVariable ?? '_', undefined);
   for (const name of ['XDG_DATA_HOME', 'XDG_CONFIG_HOME']) vi.stubEnv(name, undefined);
   await copyRecordings(home.path);
-  await using clean = await openCollector(home.file('clean'));
+  await using clean = await openMonitor(home.file('clean'));
   clean.imports.start({});
   await untilEnd(clean.imports);
 
   await importPartly(home.file('resumed'));
-  await using resumed = await openCollector(home.file('resumed'));
+  await using resumed = await openMonitor(home.file('resumed'));
   void resumed.imports.watch(() => false);
   await untilEnd(resumed.imports);
   const { calls } = clean.imports.progress()!;

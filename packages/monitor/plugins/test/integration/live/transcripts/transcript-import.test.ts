@@ -461,7 +461,7 @@ it('an import stores the newest session first, and a subagent right after its se
   });
 });
 
-it('after an import, the collector adds sessions without hooks, and reads no file twice', async () => {
+it('after an import, the monitor adds sessions without hooks, and reads no file twice', async () => {
   await withMachine(async ({ imports, deps, history, hook, past }) => {
     writeOnly(past, {});
     writeSession(past, 'first', 3);

@@ -300,7 +300,7 @@ it('tokens of a turn come right after it, also if the agent writes them late, an
   });
 });
 
-it('the capture level of a hook call also limits what the collector adds from the transcript', async () => {
+it('the capture level of a hook call also limits what the monitor adds from the transcript', async () => {
   const calls = recordedCalls();
   const end = calls.findIndex(({ payload }) => payload.hook_event_name === 'Stop');
   await withMachine(async ({ hook, events, folder, reconciler }) => {

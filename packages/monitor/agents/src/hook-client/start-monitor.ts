@@ -13,13 +13,13 @@ import { type Environment, isCi } from './environment.js';
 import type { HookTarget } from './hook-target.js';
 import { STARTED_BY_AEPKIT } from './protocol/command-settings.js';
 
-/** Throttles starts, or a failing collector would be respawned by every hook call. */
+/** Throttles starts, or a failing monitor would be respawned by every hook call. */
 const MIN_INTERVAL_MS = 60_000;
 /** A larger log is truncated at the next start. */
 const MAX_LOG_BYTES = 1_048_576;
 /**
- * The variables that the collector inherits from the agent, because they change with each login.
- * `LC_ALL` is excluded: the launcher sets it to `C` for Perl, which would limit the collector's
+ * The variables that the monitor inherits from the agent, because they change with each login.
+ * `LC_ALL` is excluded: the launcher sets it to `C` for Perl, which would limit the monitor's
  * child processes to ASCII.
  */
 const SESSION_VARIABLE = /^(?:LANG|LC_(?!ALL)\w+|TZ|DISPLAY)$/;
@@ -27,7 +27,7 @@ const SESSION_VARIABLE = /^(?:LANG|LC_(?!ALL)\w+|TZ|DISPLAY)$/;
 const BUS_ADDRESS = /^unix:[^;]*$/;
 
 /**
- * Returns the variables that relocate agents' folders, such as `CODEX_HOME`. A collector needs them
+ * Returns the variables that relocate agents' folders, such as `CODEX_HOME`. A monitor needs them
  * to find transcripts and hooks.
  */
 export async function agentFolderVariables(): Promise<readonly string[]> {
@@ -35,22 +35,22 @@ export async function agentFolderVariables(): Promise<readonly string[]> {
   return agents.flatMap(({ hookSettings }) => hookSettings.folderVariable ?? []);
 }
 
-/** Returns the path of a background collector's log. */
-export function collectorLog(): string {
+/** Returns the path of a background monitor's log. */
+export function monitorLog(): string {
   return join(stateFolder(), 'collector.log');
 }
 
 /**
- * Starts the collector in the background if the user has opted in and it isn't running, and returns
+ * Starts the monitor in the background if the user has opted in and it isn't running, and returns
  * whether it did. It never starts in CI, where it would outlive the job.
  */
-export async function startCollector(
-  target: Pick<HookTarget, 'folder' | 'start' | 'startEnv' | 'collector'>,
+export async function startMonitor(
+  target: Pick<HookTarget, 'folder' | 'start' | 'startEnv' | 'monitor'>,
   env: Environment,
 ): Promise<boolean> {
-  const { folder, start, startEnv, collector } = target;
+  const { folder, start, startEnv, monitor } = target;
   if (folder === undefined || start === undefined || startEnv === undefined) return false;
-  if (isCi(env) || (await isRunning(collector))) return false;
+  if (isCi(env) || (await isRunning(monitor))) return false;
   if (!(await claimStart(join(folder, 'started')))) return false;
 
   const agentFolders = await agentFolderVariables();
@@ -62,39 +62,39 @@ export async function startCollector(
   const userEnv = { ...Object.fromEntries(inheritedVariables), ...startEnv };
   // Any hook folder but the default one sits directly inside its data folder.
   if (!isSamePath(folder, hookFolder())) userEnv.AEP_DATA = dirname(folder);
-  await launchCollector(start, userEnv);
+  await launchMonitor(start, userEnv);
   return true;
 }
 
-/** Probes a socket, which a killed collector may have left behind. A URL is taken on trust. */
-async function isRunning(collector: HookTarget['collector']): Promise<boolean> {
-  if (collector === undefined) return false;
-  return 'socket' in collector ? await isListening(collector.socket) : true;
+/** Probes a socket, which a killed monitor may have left behind. A URL is taken on trust. */
+async function isRunning(monitor: HookTarget['monitor']): Promise<boolean> {
+  if (monitor === undefined) return false;
+  return 'socket' in monitor ? await isListening(monitor.socket) : true;
 }
 
 /**
- * Starts the collector as a detached process that logs to {@link collectorLog}.
+ * Starts the monitor as a detached process that logs to {@link monitorLog}.
  *
  * @throws if the program can't be started
  */
-export async function launchCollector(
+export async function launchMonitor(
   [program, ...args]: readonly [string, ...string[]],
   env: Environment,
 ): Promise<void> {
-  await mkdir(dirname(collectorLog()), { recursive: true, mode: 0o700 });
-  const oldLog = await stat(collectorLog()).catch(() => undefined);
+  await mkdir(dirname(monitorLog()), { recursive: true, mode: 0o700 });
+  const oldLog = await stat(monitorLog()).catch(() => undefined);
   const isTooLarge = (oldLog?.size ?? 0) > MAX_LOG_BYTES;
-  const log = await open(collectorLog(), isTooLarge ? 'w' : 'a', 0o600);
+  const log = await open(monitorLog(), isTooLarge ? 'w' : 'a', 0o600);
   try {
-    // Agents kill a hook's whole process group, so the collector needs its own.
-    const collector = startProgram(program, args, {
+    // Agents kill a hook's whole process group, so the monitor needs its own.
+    const monitor = startProgram(program, args, {
       argv0: STARTED_BY_AEPKIT,
       detached: true,
       stdio: ['ignore', log.fd, log.fd],
       env,
     });
-    collector.unref();
-    await once(collector, 'spawn');
+    monitor.unref();
+    await once(monitor, 'spawn');
   } catch (error) {
     // Agents hide what a hook prints, so the log has to say it too.
     const message = `couldn't start the monitor: ${errorMessage(error)}. To repair this, run: aep setup`;
@@ -106,7 +106,7 @@ export async function launchCollector(
 }
 
 /**
- * Records a start in the mtime of `marker`. Returns false if another hook has started the collector
+ * Records a start in the mtime of `marker`. Returns false if another hook has started the monitor
  * within {@link MIN_INTERVAL_MS}.
  */
 async function claimStart(marker: string): Promise<boolean> {
@@ -114,7 +114,7 @@ async function claimStart(marker: string): Promise<boolean> {
   if (lastStart !== undefined) {
     if (Math.abs(Date.now() - lastStart.mtimeMs) < MIN_INTERVAL_MS) return false;
     // When hooks race, usually only one manages to rename the old marker. A slow one could still
-    // rename the new marker, but its collector then exits because the data folder is in use.
+    // rename the new marker, but its monitor then exits because the data folder is in use.
     const staleMarker = `${marker}.${process.pid}`;
     if (!(await succeeds(rename(marker, staleMarker)))) return false;
     await rm(staleMarker, { force: true });

@@ -15,7 +15,7 @@ import { readProcessStat } from '@aepkit/utils/proc';
 import { historyFile, ownerTokenFile } from './data-folder.js';
 
 const REQUEST_TIMEOUT_MS = 5000;
-/** How long to wait for a collector to start or stop. */
+/** How long to wait for a server to start or stop. */
 const START_STOP_TIMEOUT_MS = 30_000;
 const POLL_INTERVAL_MS = 50;
 /** `live=0` ends the stream without waiting for Events. */
@@ -28,50 +28,50 @@ const TOKEN_CHECK_PATH = '/stream?live=0';
 const loadEndpoint = () => import('@aepkit/endpoint');
 const loadVersion = async () => (await import('@aepkit/endpoint/internal')).VERSION;
 
-/** A collector that runs in another process. */
-export interface RunningCollector extends OwnerToken {
-  /** Undefined if the collector does not report its version, for example because it hangs. */
+/** A monitor or collector that runs in another process. */
+export interface RunningServer extends OwnerToken {
+  /** Undefined if the server does not report its version, for example because it hangs. */
   readonly version: string | undefined;
-  /** Whether it's the kit's collector, without the monitor. */
-  readonly isPlain: boolean;
+  /** Whether it's a collector rather than the monitor. */
+  readonly isCollector: boolean;
   /** Whether aepkit has been upgraded since the monitor started. */
   readonly isOutdated: boolean;
 }
 
 /**
- * Finds the collector that's running on a data folder, if any.
+ * Finds the server that's running on a data folder, if any.
  *
  * @param builtFile a file that every build rewrites, to detect upgrades that keep the version
  * number, such as a `git pull`
  */
-export async function findCollector(
+export async function findRunningServer(
   data: string,
   builtFile?: string,
-): Promise<RunningCollector | undefined> {
+): Promise<RunningServer | undefined> {
   const owner = await readOwnerToken(ownerTokenFile(data));
   if (owner === undefined) return undefined;
   // After a crash or reboot, the pid in the token file may belong to another program.
   const socket = await socketState(join(hookFolder(data), 'socket'), data);
   if (socket === 'abandoned') return undefined;
   const version = await fetchVersion(owner.url);
-  // Only this user can create the socket, so an open one proves that the collector is running, even
-  // if it hangs. The port could belong to another collector by now, so it must accept our token.
+  // Only this user can create the socket, so an open one proves that the monitor is running, even
+  // if it hangs. The port could belong to another server by now, so it must accept our token.
   if (socket !== 'open') {
     if (version === undefined || !(await acceptsToken(owner))) return undefined;
-    const isPlain = (await fetchStatus(owner, '/api/sessions?limit=1')) === 404;
-    if (isPlain) return { ...owner, version, isPlain, isOutdated: false };
+    const isCollector = (await fetchStatus(owner, '/api/sessions?limit=1')) === 404;
+    if (isCollector) return { ...owner, version, isCollector, isOutdated: false };
   }
   const ownVersion = await loadVersion();
   const order = version?.localeCompare(ownVersion, 'en', { numeric: true }) ?? 0;
-  // The token file is written at startup, so its mtime is the collector's start time.
+  // The token file is written at startup, so its mtime is the monitor's start time.
   const isRebuilt =
     builtFile !== undefined &&
     (await modifiedAt(builtFile)) > (await modifiedAt(ownerTokenFile(data)));
-  return { ...owner, version, isPlain: false, isOutdated: order === 0 ? isRebuilt : order < 0 };
+  return { ...owner, version, isCollector: false, isOutdated: order === 0 ? isRebuilt : order < 0 };
 }
 
-/** Explains why the monitor can't start on a data folder that a plain collector is using. */
-export function describePlainCollector({ url, pid }: RunningCollector, data: string): string {
+/** Explains why the monitor can't start on a data folder that a collector is using. */
+export function describeCollector({ url, pid }: RunningServer, data: string): string {
   return `a collector is using ${data}, at ${url}. The monitor can take its place once you stop process ${pid}. ${describeWatching(url)}`;
 }
 
@@ -80,17 +80,17 @@ export function describeWatching(url: string): string {
   return `To see its Events on a page, run: aep monitor --port 0 --data ./page --upstream ${url}`;
 }
 
-/** Waits up to 30 seconds for a collector to start, and returns whether it did. */
-export async function waitForCollector(data: string): Promise<boolean> {
-  return await pollUntil(async () => (await findCollector(data)) !== undefined);
+/** Waits up to 30 seconds for a server to start, and returns whether it did. */
+export async function waitForServer(data: string): Promise<boolean> {
+  return await pollUntil(async () => (await findRunningServer(data)) !== undefined);
 }
 
 /**
- * Stops a data folder's collector, and returns whether one was running.
+ * Stops a data folder's server, and returns whether one was running.
  *
  * @throws {@link EndpointError} `data-unusable` if it doesn't exit, or may be running out of reach.
  */
-export async function stopCollector(data: string): Promise<boolean> {
+export async function stopServer(data: string): Promise<boolean> {
   const { pid } = (await findOnceSettled(data)) ?? {};
   if (pid === undefined) return false;
   // A signal is only the fallback, since Windows has no graceful shutdown by signal.
@@ -105,10 +105,10 @@ export async function stopCollector(data: string): Promise<boolean> {
 }
 
 /** While a monitor starts or stops, it can't be found, and only its lock gives it away. */
-async function findOnceSettled(data: string): Promise<RunningCollector | undefined> {
-  let running: RunningCollector | undefined;
+async function findOnceSettled(data: string): Promise<RunningServer | undefined> {
+  let running: RunningServer | undefined;
   const isSettled = await pollUntil(async () => {
-    running = await findCollector(data);
+    running = await findRunningServer(data);
     return running !== undefined || !(await isLocked(historyFile(data)));
   });
   if (running === undefined) await confirmStopped(data);
@@ -163,7 +163,7 @@ export function describeStop(isInteractive: boolean): string {
   return `To stop it, run: ${command}`;
 }
 
-/** Asks the collector to stop, and returns whether it accepted. */
+/** Asks the server to stop, and returns whether it accepted. */
 async function requestStop(data: string): Promise<boolean> {
   const owner = await proveOwner(ownerTokenFile(data));
   if (owner === undefined) return false;
@@ -173,7 +173,7 @@ async function requestStop(data: string): Promise<boolean> {
   return response?.ok === true;
 }
 
-/** In a container without an init process, an exited collector stays a zombie forever. */
+/** In a container without an init process, an exited server stays a zombie forever. */
 function isZombie(pid: number): boolean {
   const status = ignoreErrors(() => readProcessStat(pid));
   return status?.hasExited === true && status.threads === 1;
@@ -203,7 +203,7 @@ function modifiedAt(file: string): Promise<number> {
 
 /**
  * `abandoned` means that the monitor that wrote the owner token in `data` has crashed. Windows and
- * plain collectors have no socket.
+ * collectors have no socket.
  */
 export async function socketState(
   path: string,
@@ -223,7 +223,7 @@ export async function socketState(
 }
 
 /**
- * Each start creates a new token, so only the collector that wrote the token file accepts this one.
+ * Each start creates a new token, so only the server that wrote the token file accepts this one.
  */
 async function acceptsToken(owner: OwnerToken): Promise<boolean> {
   const status = await fetchStatus(owner, TOKEN_CHECK_PATH);

@@ -1,4 +1,4 @@
-// Finds the current user's collector, and checks that it's the one that wrote the agent key.
+// Finds the current user's monitor, and checks that it's the one that wrote the agent key.
 import { randomUUID } from 'node:crypto';
 
 import { ignoreErrors, ownString } from '@aepkit/utils';
@@ -11,15 +11,15 @@ const MAX_KEY_BYTES = 4096;
 const PROOF_TIMEOUT_MS = 5000;
 
 /** Errors from here are shown to users, so they must not contain secrets. */
-export async function discoverLocalCollector(): Promise<AgentKey> {
+export async function discoverLocalMonitor(): Promise<AgentKey> {
   const { AEP_URL: url = '' } = process.env;
   const key = await readKey();
-  if (url !== '' && !isSameCollector(url, key?.url)) {
+  if (url !== '' && !isSameMonitor(url, key?.url)) {
     throw new Error(
       'AEP_URL does not point to your running collector, so this program needs AEP_TOKEN. The owner of that collector creates one: aep access create-token NAME --scope emit',
     );
   }
-  if (key === undefined || !(await verifyCollector(key))) {
+  if (key === undefined || !(await verifyMonitor(key))) {
     throw new Error(
       'no collector is running for this user. Start it: aep. If it has its own data folder, set AEP_DATA for this program. For another endpoint, set AEP_URL and AEP_TOKEN',
     );
@@ -27,7 +27,7 @@ export async function discoverLocalCollector(): Promise<AgentKey> {
   return key;
 }
 
-/** Returns undefined if no collector has left a key. */
+/** Returns undefined if no monitor has left a key. */
 async function readKey(): Promise<AgentKey | undefined> {
   const file = agentKeyFile(resolveHookFolder(process.env.AEP_DATA));
   const text = await readPrivateFile(file, MAX_KEY_BYTES).catch((error: unknown) => {
@@ -41,12 +41,12 @@ async function readKey(): Promise<AgentKey | undefined> {
   return url === undefined || token === undefined ? undefined : { url, token };
 }
 
-function isSameCollector(configuredUrl: string, keyUrl: string | undefined): boolean {
+function isSameMonitor(configuredUrl: string, keyUrl: string | undefined): boolean {
   const origin = URL.parse(configuredUrl)?.origin.replace('//localhost:', '//127.0.0.1:');
   return keyUrl !== undefined && origin === URL.parse(keyUrl)?.origin;
 }
 
-async function verifyCollector({ url, token }: AgentKey): Promise<boolean> {
+async function verifyMonitor({ url, token }: AgentKey): Promise<boolean> {
   const nonce = randomUUID();
   try {
     const response = await fetch(`${resolveBelow(url, PROOF_PATH)}?nonce=${nonce}`, {

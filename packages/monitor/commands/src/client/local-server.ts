@@ -1,16 +1,16 @@
 import { proveOwner, readOwnerToken } from '@aepkit/access/internal/owner-token';
 import { findRunningAgent } from '@aepkit/agents/running-agent';
-import type { LocalCollector } from '@aepkit/commands';
+import type { LocalServer } from '@aepkit/commands';
 import { ownerTokenFile } from '@aepkit/history/storage/data-folder';
-import { findCollector, socketState } from '@aepkit/history/storage/running-collector';
+import { findRunningServer, socketState } from '@aepkit/history/storage/running-server';
 import { nodeFetch } from '@aepkit/model/api/node';
 import { defined } from '@aepkit/utils';
 
 import type { MonitorContext } from '../context.js';
 import { mayBeSandboxed, SANDBOX_ADVICE } from './sandbox.js';
 
-/** Finds the user's collector through their settings and its data folder. */
-export function findLocalCollector(context: MonitorContext): LocalCollector {
+/** Finds the user's server through their settings and its data folder. */
+export function findLocalServer(context: MonitorContext): LocalServer {
   const getTokenFile = (): string => ownerTokenFile(context.settings().data);
   return {
     ownerTokenFile: getTokenFile,
@@ -32,7 +32,8 @@ export function findLocalCollector(context: MonitorContext): LocalCollector {
       if (findRunningAgent() !== undefined) return undefined;
       return (await proveOwner(file, { url, fetch: nodeFetch }))?.token;
     },
-    hasHistory: async () => (await findCollector(context.settings().data))?.isPlain !== true,
+    hasHistory: async () =>
+      (await findRunningServer(context.settings().data))?.isCollector !== true,
     unreachableAdvice: () =>
       mayBeSandboxed(context)
         ? SANDBOX_ADVICE

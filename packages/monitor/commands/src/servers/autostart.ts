@@ -6,7 +6,7 @@ import { collectSettings } from '@aepkit/endpoint/internal';
 import { Command } from '@commander-js/extra-typings';
 
 import type { MonitorContext } from '../context.js';
-import { installService, uninstallService } from './collector-service.js';
+import { installService, uninstallService } from './monitor-service.js';
 import { requireMonitor } from './wrong-server.js';
 
 export function autostartCommand(context: MonitorContext) {

@@ -6,10 +6,10 @@ import { preferences } from './preferences.js';
 import type { Source } from './source.js';
 
 /**
- * Creates a source for the collector that served the page. `ready` resolves once we know whether
+ * Creates a source for the monitor that served the page. `ready` resolves once we know whether
  * this browser is paired.
  */
-export function connectToCollector(): { source: Source; ready: Promise<void> } {
+export function connectToMonitor(): { source: Source; ready: Promise<void> } {
   const ready = loadBrowserKey();
   let version: string | null | undefined;
   const source: Source = {
@@ -48,7 +48,7 @@ async function fetchWithToken(url: string, init: FetchInit): Promise<Response> {
   const response = await send(token);
   if (response.status !== 401 || token === undefined) return response;
 
-  // The collector has restarted, or this browser key was revoked. The retry signs in again, or
+  // The monitor has restarted, or this browser key was revoked. The retry signs in again, or
   // falls back to an anonymous request.
   forgetToken(token);
   return send(await accessToken());

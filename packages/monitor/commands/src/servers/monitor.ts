@@ -8,8 +8,8 @@ import { errorMessage } from '@aepkit/utils';
 
 import type { MonitorContext, Servers } from '../context.js';
 import { autostartCommand } from './autostart.js';
-import { upgradeService } from './collector-service.js';
-import { collectorStatusCommand, flushCommand } from './spool.js';
+import { upgradeService } from './monitor-service.js';
+import { flushCommand, monitorStatusCommand } from './spool.js';
 import { startCommand } from './start.js';
 import { stopCommand } from './stop.js';
 import { rejectCollectorSettings } from './wrong-server.js';
@@ -30,7 +30,7 @@ export function monitorCommand(context: MonitorContext, servers: Servers) {
       .description('Run the monitor in the foreground (the default).'),
     startCommand(context),
     stopCommand(context),
-    collectorStatusCommand(context),
+    monitorStatusCommand(context),
     autostartCommand(context),
     flushCommand(context),
   ]);
@@ -64,7 +64,7 @@ async function upgrade(context: MonitorContext, sources: SettingSources): Promis
   await context.installation
     .renew()
     .catch((error: unknown) => context.say(`warning: ${errorMessage(error)}`));
-  // If the service is running an outdated collector, restart it first. `runMonitor` then finds
+  // If the service is running an outdated monitor, restart it first. `runMonitor` then finds
   // the new one and reports that it's already running.
   await upgradeService(context, loadSomeSettings(dataSettings, sources).values.data);
 }

@@ -1,8 +1,8 @@
-import { collectorLog, launchCollector } from '@aepkit/agents/hook-client';
+import { launchMonitor, monitorLog } from '@aepkit/agents/hook-client';
 import { installPaths } from '@aepkit/agents/installation';
 import { AGENT_VARIABLES } from '@aepkit/agents/running-agent';
 import { CliError } from '@aepkit/commands';
-import { findCollector, waitForCollector } from '@aepkit/history/storage/running-collector';
+import { findRunningServer, waitForServer } from '@aepkit/history/storage/running-server';
 import { Command } from '@commander-js/extra-typings';
 
 import type { MonitorContext } from '../context.js';
@@ -14,7 +14,7 @@ export function startCommand(context: MonitorContext) {
     .action(async () => {
       await requireMonitor(context);
       const { data } = context.settings();
-      if ((await findCollector(data)) !== undefined) {
+      if ((await findRunningServer(data)) !== undefined) {
         context.say('nothing to do: the monitor is already running');
         return;
       }
@@ -23,15 +23,15 @@ export function startCommand(context: MonitorContext) {
     });
 }
 
-/** Starts the installed copy of the collector, and waits until it's up. */
+/** Starts the installed copy of the monitor, and waits until it's up. */
 export async function startInBackground(context: MonitorContext, data: string): Promise<void> {
   // Editors set these variables in people's terminals too. In a background process, they would make
-  // the collector look as if an agent had started it.
+  // the monitor look as if an agent had started it.
   const env = Object.entries(context.env).filter(([name]) => !AGENT_VARIABLES.includes(name));
   await context.installation.installCopy();
   const { node, main } = installPaths();
-  await launchCollector([node, main, 'monitor'], Object.fromEntries(env));
-  if (!(await waitForCollector(data))) {
-    throw new CliError(`the monitor didn't start. See its log: ${collectorLog()}`);
+  await launchMonitor([node, main, 'monitor'], Object.fromEntries(env));
+  if (!(await waitForServer(data))) {
+    throw new CliError(`the monitor didn't start. See its log: ${monitorLog()}`);
   }
 }

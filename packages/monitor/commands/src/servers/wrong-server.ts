@@ -3,7 +3,7 @@ import { CliError, UsageError } from '@aepkit/commands';
 import type { Server } from '@aepkit/commands/server';
 import { endpointSettings, type Settings, type SettingSources, string } from '@aepkit/config';
 import { configPath, loadSomeSettings, lockSetting } from '@aepkit/config/internal';
-import { describePlainCollector, findCollector } from '@aepkit/history/storage/running-collector';
+import { describeCollector, findRunningServer } from '@aepkit/history/storage/running-server';
 import { ignoreErrors } from '@aepkit/utils';
 
 import type { MonitorContext, Servers } from '../context.js';
@@ -64,8 +64,8 @@ export function checkUnreadSettings(
 export async function requireMonitor(context: MonitorContext): Promise<void> {
   reject(STORE, context.sources, FOR_COLLECTOR);
   const { data } = context.settings();
-  const running = await findCollector(data);
-  if (running?.isPlain === true) throw new CliError(describePlainCollector(running, data));
+  const running = await findRunningServer(data);
+  if (running?.isCollector === true) throw new CliError(describeCollector(running, data));
 }
 
 function listSettings({ store, plugins }: Server) {

@@ -1,12 +1,12 @@
 import type { OwnerToken } from '@aepkit/access/internal/owner-token';
 import type { WireEvent } from '@aepkit/envelope';
 
-/** Lets commands find the user's own collector. Supplied by the host program. */
-export interface LocalCollector {
-  /** Returns the file where the collector writes its URL and owner token on startup. */
+/** Lets commands find the user's own collector or monitor. Supplied by the host program. */
+export interface LocalServer {
+  /** Returns the file where the server writes its URL and owner token on startup. */
   ownerTokenFile(): string;
   /**
-   * Reads the owner token file if the collector is running and, when `url` is given, listening
+   * Reads the owner token file if the server is running and, when `url` is given, listening
    * there.
    */
   findOwner(url?: string): Promise<OwnerToken | undefined>;
@@ -15,9 +15,9 @@ export interface LocalCollector {
    * Returns undefined if the proof fails or the caller isn't entitled to them.
    */
   proveOwner(file: string, url: string): Promise<string | undefined>;
-  /** Returns whether the running collector has a history that sessions can be deleted from. */
+  /** Returns whether the running server has a history that sessions can be deleted from. */
   hasHistory(): Promise<boolean>;
-  /** Returns what to try when a collector doesn't respond. */
+  /** Returns what to try when a server doesn't respond. */
   unreachableAdvice(): string;
   /** Expands a session id prefix. Returns an unknown id unchanged. */
   expandId(id: string, flags: { readonly url?: string | undefined }): Promise<string>;

@@ -5,13 +5,9 @@ import { join } from 'node:path';
 import { tempDir } from '@aepkit/testkit';
 import { expect, it, vi } from 'vitest';
 
-import {
-  collectorLog,
-  launchCollector,
-  startCollector,
-} from '../../src/hook-client/start-collector.js';
+import { launchMonitor, monitorLog, startMonitor } from '../../src/hook-client/start-monitor.js';
 
-it('a collector that a hook starts finds the folders of agents and the desktop, and gets no other variables of the agent', async () => {
+it('a monitor that a hook starts finds the folders of agents and the desktop, and gets no other variables of the agent', async () => {
   await using folder = await tempDir();
   const kept = {
     CLAUDE_CONFIG_DIR: '/claude',
@@ -31,8 +27,8 @@ it('a collector that a hook starts finds the folders of agents and the desktop, 
   const script = 'require("node:fs").writeFileSync(process.argv[1], JSON.stringify(process.env))';
   const start = [process.execPath, '-e', script, folder.file('env.json')] as const;
   expect(
-    await startCollector(
-      { folder: folder.path, start, startEnv: saved, collector: undefined },
+    await startMonitor(
+      { folder: folder.path, start, startEnv: saved, monitor: undefined },
       { ...kept, ...dropped, PATH: '/project/bin' },
     ),
   ).toBe(true);
@@ -44,8 +40,8 @@ it('a collector that a hook starts finds the folders of agents and the desktop, 
   expect(Object.keys(env).filter((name) => name in dropped)).toEqual([]);
 });
 
-it("a collector that can't be started says so, also in its log", async () => {
+it("a monitor that can't be started says so, also in its log", async () => {
   const problem = /couldn't start the monitor: .*ENOENT/;
-  await expect(launchCollector([join(homedir(), 'no-node')], {})).rejects.toThrow(problem);
-  expect(await readFile(collectorLog(), 'utf8')).toMatch(problem);
+  await expect(launchMonitor([join(homedir(), 'no-node')], {})).rejects.toThrow(problem);
+  expect(await readFile(monitorLog(), 'utf8')).toMatch(problem);
 });

@@ -16,7 +16,7 @@ import {
   URL_FLAG,
   UsageError,
 } from '@aepkit/commands';
-import { describePlainCollector, findCollector } from '@aepkit/history/storage/running-collector';
+import { describeCollector, findRunningServer } from '@aepkit/history/storage/running-server';
 import { openSpool, SpoolError } from '@aepkit/spool';
 import { hasLines } from '@aepkit/spool/internal';
 import { formatCount } from '@aepkit/utils';
@@ -26,13 +26,13 @@ import { mayBeSandboxed, SANDBOX_ADVICE } from '../client/sandbox.js';
 import type { MonitorContext } from '../context.js';
 import { requireMonitor } from './wrong-server.js';
 
-export function collectorStatusCommand(context: MonitorContext) {
+export function monitorStatusCommand(context: MonitorContext) {
   return new Command('status')
     .summary('Show whether the monitor is running.')
     .description('Show whether the monitor is running, and how many hook calls are waiting for it.')
     .option('--json', 'Print one JSON object for each monitor that has a spool')
     .action(async (flags) => {
-      context.say(await describeCollector(context));
+      context.say(await describeMonitor(context));
       await printSpoolStatus(context, flags);
     });
 }
@@ -56,11 +56,11 @@ const FLUSH_TIMEOUT_MS = 30_000;
  */
 const ANY_AGENT = EXAMPLE_AGENT.name;
 
-async function describeCollector(context: MonitorContext): Promise<string> {
+async function describeMonitor(context: MonitorContext): Promise<string> {
   const { data } = context.settings();
-  const running = await findCollector(data);
-  if (running?.isPlain === true) {
-    return `The monitor isn't running: ${describePlainCollector(running, data)}`;
+  const running = await findRunningServer(data);
+  if (running?.isCollector === true) {
+    return `The monitor isn't running: ${describeCollector(running, data)}`;
   }
   if (running !== undefined) return `The monitor is running at ${running.url}`;
   return mayBeSandboxed(context)
@@ -68,7 +68,7 @@ async function describeCollector(context: MonitorContext): Promise<string> {
     : "The monitor isn't running. To start it, run: aep monitor start";
 }
 
-/** Prints how many calls are queued for each collector. */
+/** Prints how many calls are queued for each monitor. */
 async function printSpoolStatus(
   context: MonitorContext,
   { json }: { readonly json?: boolean },
@@ -94,7 +94,7 @@ async function flushSpool(
   context: MonitorContext,
   options: { readonly url?: string },
 ): Promise<void> {
-  if (context.usesOwnCollector(options)) await requireMonitor(context);
+  if (context.usesOwnServer(options)) await requireMonitor(context);
   const configuredUrl = options.url ?? context.getEnv('AEP_URL');
   const url =
     configuredUrl === undefined ? 'your monitor' : resolveEndpoint(context, configuredUrl).url;

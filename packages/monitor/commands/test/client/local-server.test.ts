@@ -81,7 +81,7 @@ describe('findEndpoint', () => {
     },
   );
 
-  it("uses the owner's key for your own collector, and AEP_TOKEN for others", async () => {
+  it("uses the owner's key for your own server, and AEP_TOKEN for others", async () => {
     await using home = await tempDir();
     await writeFile(home.file('owner-token'), owner(), { mode: 0o600 });
     const env = { AEP_DATA: home.path };

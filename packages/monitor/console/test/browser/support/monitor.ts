@@ -12,8 +12,8 @@ import { consoleFolder } from '../../../src/files.js';
 
 const IMPORT_BATCH_SIZE = 100;
 
-/** A collector that serves the built page, and the agents that report to it. */
-export class TestCollector implements AsyncDisposable {
+/** A monitor that serves the built page, and the agents that report to it. */
+export class TestMonitor implements AsyncDisposable {
   readonly #home: TempDir;
   readonly #settings: MonitorSettings;
   readonly #nextSeq = new Map<string, number>();
@@ -25,11 +25,11 @@ export class TestCollector implements AsyncDisposable {
     this.#settings = settings;
   }
 
-  /** Starts a collector whose data and `config.toml` are in `home`. */
-  static async start(home: TempDir, settings: MonitorSettings = {}): Promise<TestCollector> {
-    const collector = new TestCollector(home, settings);
-    await collector.#listen(await reservePort());
-    return collector;
+  /** Starts a monitor whose data and `config.toml` are in `home`. */
+  static async start(home: TempDir, settings: MonitorSettings = {}): Promise<TestMonitor> {
+    const monitor = new TestMonitor(home, settings);
+    await monitor.#listen(await reservePort());
+    return monitor;
   }
 
   get url(): string {
@@ -54,7 +54,7 @@ export class TestCollector implements AsyncDisposable {
     return createClient({ url: this.url, token: this.#token });
   }
 
-  /** Stops the collector, waits for `meanwhile`, and starts it again at the same address. */
+  /** Stops the monitor, waits for `meanwhile`, and starts it again at the same address. */
   async restart(meanwhile: () => Promise<unknown>): Promise<void> {
     const { port } = this;
     await this.#running.close();

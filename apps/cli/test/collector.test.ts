@@ -121,9 +121,9 @@ it("on one data folder, each server keeps its own Events and points to the other
   await emit('watched');
   await crashed.process.stop('SIGKILL');
 
-  const plain = await start('collector');
-  expect(plain.process.stderr()).toContain('run: aep monitor --data');
-  expect(await status()).toMatch(new RegExp(`isn't running: a collector .* at ${plain.url}`));
+  const successor = await start('collector');
+  expect(successor.process.stderr()).toContain('run: aep monitor --data');
+  expect(await status()).toMatch(new RegExp(`isn't running: a collector .* at ${successor.url}`));
   expect(hasCollectorEvents(other.file(DATA))).toBe(false);
   await emit('collected');
 
@@ -131,8 +131,8 @@ it("on one data folder, each server keeps its own Events and points to the other
   expect(monitor.process.stderr()).toContain('run: aep collector --data');
   expect(await status()).toContain(`running at ${monitor.url}\n`);
   expect(await readSessions(monitor.url)).toEqual(['watched']);
-  expect(await readSessions(plain.url)).toEqual(['collected']);
-  await Promise.all([plain, monitor].map(({ process }) => process.stop()));
+  expect(await readSessions(successor.url)).toEqual(['collected']);
+  await Promise.all([successor, monitor].map(({ process }) => process.stop()));
 });
 
 const STORE = 'store = "events"';

@@ -10,7 +10,7 @@ import { expect, it, onTestFinished, vi } from 'vitest';
 
 import { lockFile } from '../src/prepare-file.js';
 import { historyFile } from '../src/storage/data-folder.js';
-import { stopCollector } from '../src/storage/running-collector.js';
+import { stopServer } from '../src/storage/running-server.js';
 
 const REFUSAL = `process ${process.pid} seems to be using`;
 const refuseToken: RequestListener = (_request, response) => response.writeHead(401).end();
@@ -25,7 +25,7 @@ async function listen(server: ReturnType<typeof createServer>, scheme = 'http'):
 async function stopAt(url: string): Promise<boolean> {
   await using dir = await tempDir();
   await writeOwnerToken(ownerTokenFile(dir.path), { url, token: 't'.repeat(43), pid: process.pid });
-  return await stopCollector(dir.path);
+  return await stopServer(dir.path);
 }
 
 it('a stop has nothing to do if the port is closed, or its server refuses the token', async () => {
@@ -50,7 +50,7 @@ it('a stop fails while a monitor without a token file still has its history open
   const unlock = lockFile(historyFile(dir.path));
   let now = 0;
   using _clock = vi.spyOn(Date, 'now').mockImplementation(() => (now += 10_000));
-  await expect(stopCollector(dir.path)).rejects.toThrow('still has');
+  await expect(stopServer(dir.path)).rejects.toThrow('still has');
   unlock();
-  expect(await stopCollector(dir.path)).toBe(false);
+  expect(await stopServer(dir.path)).toBe(false);
 });

@@ -1,5 +1,5 @@
 import { CliError, DATA_FLAG } from '@aepkit/commands';
-import { findCollector, stopCollector } from '@aepkit/history/storage/running-collector';
+import { findRunningServer, stopServer } from '@aepkit/history/storage/running-server';
 import { Command } from '@commander-js/extra-typings';
 
 import type { MonitorContext } from '../context.js';
@@ -11,13 +11,13 @@ export function stopCommand(context: MonitorContext) {
     .option(...DATA_FLAG)
     .action(async ({ data }) => {
       const folder = data ?? context.settings().data;
-      const running = await findCollector(folder);
-      if (running?.isPlain === true) {
+      const running = await findRunningServer(folder);
+      if (running?.isCollector === true) {
         throw new CliError(
           `a collector is using ${folder}, not the monitor. To stop it, press Ctrl-C in its terminal, or send SIGTERM to process ${running.pid}`,
         );
       }
-      const wasRunning = await stopCollector(folder);
+      const wasRunning = await stopServer(folder);
       context.say(
         wasRunning ? 'Stopped the monitor.' : `nothing to do: no monitor is using ${folder}`,
       );
