@@ -11,6 +11,7 @@ import { AGENTS } from '../dist/list.js';
 const dist = join(import.meta.dirname, '../dist');
 const { exports } = createRequire(import.meta.url)('@aepkit/adapters/package.json');
 
+// These are installed as they are, and still call the monitor by its former name, the collector.
 for (const name of ['launch.sh', 'status-line.sh']) {
   cpSync(join(dist, '../src', name), join(dist, 'scripts', name));
 }

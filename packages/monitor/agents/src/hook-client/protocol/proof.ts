@@ -39,6 +39,7 @@ export function createHookProof({ secret, host, nonce }: HookProofOptions): Hook
   const hmacKey = secret.startsWith('sha256:')
     ? secret
     : `sha256:${createHash('sha256').update(secret).digest('hex')}`;
+  // Installed hooks know the monitor's side by its former name, so it can't be renamed.
   const prove = (side: 'hook' | 'collector'): string =>
     createHmac('sha256', hmacKey).update(`${side} ${nonce} ${host}`).digest('hex');
   return { challenge: `${nonce} ${prove('hook')}`, response: prove('collector') };
