@@ -16,12 +16,12 @@ export async function discoverLocalMonitor(): Promise<AgentKey> {
   const key = await readKey();
   if (url !== '' && !isSameMonitor(url, key?.url)) {
     throw new Error(
-      'AEP_URL does not point to your running collector, so this program needs AEP_TOKEN. The owner of that collector creates one: aep access create-token NAME --scope emit',
+      'AEP_URL does not point to your running monitor, so this program needs AEP_TOKEN. The owner of that server creates one: aep access create-token NAME --scope emit',
     );
   }
   if (key === undefined || !(await verifyMonitor(key))) {
     throw new Error(
-      'no collector is running for this user. Start it: aep. If it has its own data folder, set AEP_DATA for this program. For another endpoint, set AEP_URL and AEP_TOKEN',
+      'no monitor is running for this user. Start it: aep. If it has its own data folder, set AEP_DATA for this program. For another endpoint, set AEP_URL and AEP_TOKEN',
     );
   }
   return key;

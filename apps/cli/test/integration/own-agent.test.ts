@@ -117,7 +117,7 @@ it('an AI SDK program exits after it abandons a stream, with or without a monito
   await waitFor('run.cancelled', 'reader');
 
   const alone = await run(program, home.file('nobody')).exit;
-  expect(alone).toMatchObject({ code: 0, stdout: expect.stringContaining('no collector') });
+  expect(alone).toMatchObject({ code: 0, stdout: expect.stringContaining('no monitor') });
 });
 
 it('aep stop cuts off the answer of an AI SDK program, in a session named after its chat', async () => {

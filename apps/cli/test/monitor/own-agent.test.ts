@@ -166,7 +166,7 @@ it('a program sends nothing to another user who listens on the port of a crashed
   const key = await readKey();
   await writeFile(data.file('hook/agent-key'), JSON.stringify({ ...key, url }));
   try {
-    expect(await findProblem()).toContain('no collector is running for this user');
+    expect(await findProblem()).toContain('no monitor is running for this user');
     expect(new Set(seen)).toEqual(new Set(['/agent-key/proof undefined']));
   } finally {
     await writeFile(data.file('hook/agent-key'), JSON.stringify(key));

@@ -72,7 +72,7 @@ export function emitCommand(context: Context) {
     .option(...WEIDA_KEY_FLAG)
     .addHelpText(
       'after',
-      '\nExamples: aep emit --type progress.status --session example --data \'{"message":"Hello"}\'\n          my-agent | aep emit -\n          aep emit --type x.acme.control.retry --session example\n\nExit codes for a command: 0 accepted; 1 no collector; 2 usage error; 3 rejected; 4 timed out.',
+      '\nExamples: aep emit --type progress.status --session example --data \'{"message":"Hello"}\'\n          my-agent | aep emit -\n          aep emit --type x.acme.control.retry --session example\n\nExit codes for a command: 0 accepted; 1 no server; 2 usage error; 3 rejected; 4 timed out.',
     );
   command.action((file, flags) => emit(context, file, flags));
   return command;

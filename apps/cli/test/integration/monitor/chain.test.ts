@@ -51,6 +51,6 @@ it('a request from an upstream says to answer it there', async () => {
   });
   await expect
     .poll(async () => (await fetch(`${far.url}/api/requests`)).text(), { timeout: 30_000 })
-    .toContain('copied from an upstream collector');
+    .toContain('copied from an upstream server');
   await Promise.all([near.close(), far.close()]);
 });

@@ -14,7 +14,7 @@ import {
 
 export function accessCommand(context: MonitorContext) {
   return new Command('access')
-    .description('Control which browsers, programs and machines can use the collector.')
+    .description('Control which browsers, programs and machines can use your server.')
     .addCommand(listAccessCommand(context))
     .addCommand(pairCommand(context))
     .addCommand(createTokenCommand(context))

@@ -148,7 +148,7 @@ async function answerAll(
       update(wire);
     },
     onStopped() {
-      stopController.abort(new CliError('the collector has stopped'));
+      stopController.abort(new CliError('the server has stopped'));
       changed.wake();
     },
   });

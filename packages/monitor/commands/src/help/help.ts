@@ -25,7 +25,7 @@ const MAX_SIMILAR = 8;
 
 const AFTER_ALL_COMMANDS = `Exit codes: 0 done; 1 failed, or the answer is no; 2 usage or settings error;
             3 rejected by an agent; 4 timed out; 130 interrupted.
-Environment: AEP_URL (the collector's URL), AEP_TOKEN (its token),
+Environment: AEP_URL (the server's URL), AEP_TOKEN (its token),
              NO_COLOR (no colours).`;
 
 interface Entry {

@@ -65,6 +65,6 @@ it('aep inbox --watch ends with the monitor instead of reconnecting to its port'
   await running.close();
   expect(await command.exit).toMatchObject({
     code: 1,
-    stderr: expect.stringContaining('the collector has stopped'),
+    stderr: expect.stringContaining('the server has stopped'),
   });
 });

@@ -100,7 +100,7 @@ export async function stopServer(data: string): Promise<boolean> {
   const { EndpointError } = await loadEndpoint();
   throw new EndpointError(
     'data-unusable',
-    `a collector is still using ${data}, and did not exit. Stop it first: ${killCommand(pid)}`,
+    `a server is still using ${data}, and did not exit. Stop it first: ${killCommand(pid)}`,
   );
 }
 

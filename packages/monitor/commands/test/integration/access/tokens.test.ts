@@ -87,7 +87,7 @@ it('root does not change a token file that the running monitor of another user c
   await chown(ownerTokenFile(data.path), 4242, 4242);
   expect(await run(`create-token ci --scope emit --data ${data.path}`)).toMatchObject({
     code: 2,
-    stderr: expect.stringContaining("collector's user") as string,
+    stderr: expect.stringContaining("server's user") as string,
   });
 });
 

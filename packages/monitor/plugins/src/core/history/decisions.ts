@@ -86,7 +86,7 @@ export async function explainUnreachable(
   const refusal = await hub.checkRoute(session, RESPOND);
   if (refusal === undefined) return undefined;
   if (sender === 'plugin:upstream') {
-    return 'This request was copied from an upstream collector, so answer it there.';
+    return 'This request was copied from an upstream server, so answer it there.';
   }
   return refusal.code === 'no-route'
     ? "The agent isn't connected, so it can't take an answer from here right now. If it's gone for good, you can delete its session."
