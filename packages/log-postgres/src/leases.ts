@@ -13,10 +13,22 @@ import { escaped } from './sql.js';
 
 /** Takes or renews a lease. Returns no row if another process has it. */
 const ACQUIRE_LEASE = `
-  INSERT INTO aepkit.leases (name, holder, lease) VALUES ($1, $2, now() + interval '${LEASE_MS} ms')
-  ON CONFLICT (name) DO UPDATE SET holder = $2, lease = excluded.lease WHERE leases.holder = $2 OR leases.lease < now() RETURNING name`;
-const EXTEND_LEASE = `UPDATE aepkit.leases SET lease = greatest(lease, now() + $2 * interval '1 ms') WHERE holder = $1`;
-const RELEASE_LEASE = "UPDATE aepkit.leases SET lease = '-infinity' WHERE holder = $1";
+  INSERT INTO aepkit.leases (name, holder, lease)
+  VALUES ($1, $2, now() + interval '${LEASE_MS} ms')
+  ON CONFLICT (name) DO UPDATE
+    SET holder = $2, lease = excluded.lease
+    WHERE leases.holder = $2 OR leases.lease < now()
+  RETURNING name`;
+
+const EXTEND_LEASE = `
+  UPDATE aepkit.leases
+  SET lease = greatest(lease, now() + $2 * interval '1 ms')
+  WHERE holder = $1`;
+
+const RELEASE_LEASE = `
+  UPDATE aepkit.leases
+  SET lease = '-infinity'
+  WHERE holder = $1`;
 
 /** Runs named tasks on one process at a time. */
 export class Leases {

@@ -9,20 +9,44 @@ import { digestName, sqlInteger } from './sql.js';
 const LIMIT = 'aepkit.retentionMs';
 
 /** It ends at the newest commit, so that time spent switched off doesn't count. */
-const STORED_SPAN = `SELECT coalesce(extract(epoch FROM
-    (SELECT at FROM aepkit.commits ORDER BY pos DESC LIMIT 1) -
-    (SELECT at FROM aepkit.commits WHERE pos > (SELECT expired FROM aepkit.retention) ORDER BY pos LIMIT 1)
+const STORED_SPAN = `
+  SELECT coalesce(extract(epoch FROM
+    (
+      SELECT at
+      FROM aepkit.commits
+      ORDER BY pos DESC
+      LIMIT 1
+    ) - (
+      SELECT at
+      FROM aepkit.commits
+      WHERE pos > (SELECT expired FROM aepkit.retention)
+      ORDER BY pos
+      LIMIT 1
+    )
   ) * 1000, 0)::bigint AS ms`;
 
 /**
  * Removes the empty sessions among a batch after the id $2, except those in $1, and returns the
  * last id. Ids follow the log, so the search ends at the first session that has lost nothing.
  */
-const DELETE_EMPTY_SESSIONS = `SELECT aepkit.forget(array_agg(session)), max(session) AS last FROM (
-    SELECT session FROM aepkit.sessions WHERE events = 0 AND name_key <> ALL ($1) AND session > $2
-      AND session < coalesce((SELECT min(session) FROM aepkit.sessions WHERE first_pos > (SELECT expired FROM aepkit.retention)), ${Number.MAX_SAFE_INTEGER})
-    ORDER BY session LIMIT 1000
-  ) AS empty HAVING count(*) > 0`;
+const DELETE_EMPTY_SESSIONS = `
+  SELECT aepkit.forget(array_agg(session)), max(session) AS last
+  FROM (
+    SELECT session
+    FROM aepkit.sessions
+    WHERE events = 0
+      AND name_key <> ALL ($1)
+      AND session > $2
+      AND session < coalesce((
+        SELECT min(session)
+        FROM aepkit.sessions
+        WHERE first_pos > (SELECT expired FROM aepkit.retention)
+      ), ${Number.MAX_SAFE_INTEGER})
+    ORDER BY session
+    LIMIT 1000
+  ) AS empty
+  -- An empty batch would still yield a row, and aepkit.forget would lock the head for nothing.
+  HAVING count(*) > 0`;
 
 /** Returns how long to keep Events, and records it. */
 export async function chooseRetention(

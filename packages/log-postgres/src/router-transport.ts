@@ -9,7 +9,15 @@ import type { SharedLog } from './shared-log.js';
 
 const HEARTBEAT_MS = 1000;
 /** Reading a message deletes it, so no command is delivered twice. */
-const TAKE_MESSAGES = `WITH taken AS (DELETE FROM aepkit.messages WHERE replica = $1 RETURNING *) SELECT sender, encode(sealed, 'hex') AS sealed FROM taken WHERE at > ${EXPIRY_CUTOFF}`;
+const TAKE_MESSAGES = `
+  WITH taken AS (
+    DELETE FROM aepkit.messages
+    WHERE replica = $1
+    RETURNING *
+  )
+  SELECT sender, encode(sealed, 'hex') AS sealed
+  FROM taken
+  WHERE at > ${EXPIRY_CUTOFF}`;
 
 interface SealedMessage {
   readonly sender: string;
