@@ -58,9 +58,11 @@ export async function* replaySession(
       const position = positionOf(wire.event);
       if (position !== undefined && previous !== undefined) {
         const mayHaveGap = unconfirmed !== undefined || row.offset > damageStart;
-        hasGap ||= mayHaveGap && hasGapBefore(wire.event, previous);
+        if (mayHaveGap && hasGapBefore(wire.event, previous)) hasGap = true;
         if (hasGap) steps.push({ type: 'exhausted', ...position });
-        [hasGap, unconfirmed, previous] = [false, undefined, position];
+        hasGap = false;
+        unconfirmed = undefined;
+        previous = position;
       }
       steps.push({ type: 'event', wire });
     }
@@ -87,7 +89,7 @@ function toEnd(session: string, { hasGap, unconfirmed }: Omit<Start, 'isDue'>): 
  */
 async function findStart(view: View, after: SeqPosition): Promise<Start> {
   const { depth } = view;
-  const latest: Row[] = [];
+  let latest: Row[] = [];
   let isKnown = false;
   let lostBefore: SeqPosition = MIN_POSITION;
   for await (const { part, entry } of view.index.find(keyOfSession(view.session))) {
@@ -97,11 +99,16 @@ async function findStart(view: View, after: SeqPosition): Promise<Start> {
       if (comparePositions(row, after) > 0) latest.push(row);
       else isKnown = true;
     }
-    latest.sort(compareStored).splice(0, latest.length - (depth + 1));
+    latest.sort(compareStored);
+    // One row beyond the depth is enough to show that the consumer is too far behind.
+    latest = latest.slice(-(depth + 1));
   }
-  const tooOld = latest.length > depth;
-  const earliest = higher(lostBefore, (tooOld ? latest[1] : undefined) ?? MIN_POSITION);
-  if (tooOld || comparePositions({ ...after, seq: after.seq + 1 }, earliest) < 0) {
+
+  const isTooFarBehind = latest.length > depth;
+  const firstWithinDepth = isTooFarBehind ? latest[1] : undefined;
+  const earliest = higher(lostBefore, firstWithinDepth ?? MIN_POSITION);
+  const expected = { ...after, seq: after.seq + 1 };
+  if (isTooFarBehind || comparePositions(expected, earliest) < 0) {
     return { isDue: (row) => comparePositions(row, earliest) >= 0, hasGap: true };
   }
   const unconfirmed = isKnown ? undefined : after;
@@ -110,7 +117,8 @@ async function findStart(view: View, after: SeqPosition): Promise<Start> {
 
 /** An Event without a position follows its anchor, so one that's anchored at `after` is due. */
 function comesAfter(placed: Placed, after: SeqPosition): boolean {
-  return comparePositions(placed, after) >= (placed.row.seq === NONE ? 0 : 1);
+  const order = comparePositions(placed, after);
+  return placed.row.seq === NONE ? order >= 0 : order > 0;
 }
 
 /** @param oldest the session's first part when the replay was planned */
@@ -119,15 +127,17 @@ async function* readInOrder(
   isDue: Start['isDue'],
   oldest: Part | undefined,
 ): ReturnType<LogIndex['read']> {
-  let last: Placed | undefined;
-  do {
-    const after = last;
-    const rows = await findFirstRows(view, after ? (row) => compareStored(row, after) > 0 : isDue);
+  let isUnread = isDue;
+  for (;;) {
+    const rows = await findFirstRows(view, isUnread);
     // Checked after the lookup, which passes over the parts that have expired.
     if (oldest?.isExpired === true) throw evictedError();
     yield* view.index.read(rows.map(({ row }) => row));
-    last = rows[view.sortedRows - 1];
-  } while (last !== undefined);
+
+    const lastOfFullPage = rows[view.sortedRows - 1];
+    if (lastOfFullPage === undefined) return;
+    isUnread = (row) => compareStored(row, lastOfFullPage) > 0;
+  }
 }
 
 /** Returns the first rows that are due, in order. */
@@ -135,7 +145,7 @@ async function findFirstRows(
   { index, session, upTo, sortedRows, known }: View,
   isDue: Start['isDue'],
 ): Promise<Placed[]> {
-  const rows: Placed[] = [];
+  let rows: Placed[] = [];
   let anchor: SeqPosition = MIN_POSITION;
   for await (const { part, entry } of index.find(keyOfSession(session), undefined, known)) {
     for (const row of part.rowsOf(entry)) {
@@ -144,7 +154,9 @@ async function findFirstRows(
       const placed = { epoch, seq, offset: row.offset, row };
       if (row.offset <= upTo && isDue(placed)) rows.push(placed);
     }
-    rows.sort(compareStored).splice(sortedRows);
+    rows.sort(compareStored);
+    // Trimming after each part bounds the memory that a long session takes.
+    rows = rows.slice(0, sortedRows);
   }
   return rows;
 }
