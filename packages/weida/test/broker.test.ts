@@ -181,6 +181,24 @@ describe.each(TRANSPORTS)('workers over %s', (transport) => {
     expect(await textOf(take(jobs))).toBe('1');
   });
 
+  it('job from a lost connection earns no credit on the next one', async () => {
+    const { server, start, client, worker } = await withJobs(1);
+    const jobs = consume(worker, '/q');
+    const stale = await take(jobs);
+
+    await server.drain(0);
+    const restarted = new Broker(await start(), { '/q': {} });
+    for (const text of ['a', 'b']) await client().request('/q', text);
+    const running = await take(jobs);
+    const next = take(jobs);
+
+    expect(await stale.processed()).toBe(false);
+    await settle();
+    expect(restarted.stats('/q')).toMatchObject({ waiting: 1, unsettled: 1 });
+    await running.processed();
+    expect(await textOf(next)).toBe('b');
+  });
+
   it.each(['signal', 'drain', 'close'] as const)(
     'worker that stops by %s lets its running jobs make calls and settle, and starts no other',
     async (method) => {

@@ -80,6 +80,21 @@ describe('send', () => {
     await client.close();
   });
 
+  it('send gives up after maxAttempts, even if an earlier connection confirmed something', async () => {
+    const { client, socket } = scripted({ ...emitter, maxAttempts: 2, maxUnconfirmedBytes: 1 });
+    const sending = client.send([event(0), event(1)]);
+    socket().greet();
+    socket().confirm();
+    socket().end();
+    expect(await settled(sending)).toBe(false);
+
+    client.reconnect();
+    socket().end();
+    expect(await settled(sending)).toBe(true);
+    await expect(sending).rejects.toMatchObject({ code: 'disconnected', accepted: 1, attempts: 2 });
+    await client.close();
+  });
+
   it('send replaces a connection that has stopped confirming, but not a slow or idle one', async () => {
     const limits = { requestTimeoutMs: 1000, maxUnconfirmedBytes: 1 };
     const { client, socket, sockets, clock } = scripted({ ...emitter, ...limits });
