@@ -72,7 +72,7 @@ const CLASS_SELECTOR = {
 
 /** The lint rules of the workspace. Prettier owns the layout. */
 export const config = defineConfig(
-  globalIgnores(['api/', '**/dist/', '**/generated/', '**/recordings/']),
+  globalIgnores(['api/', 'coverage/', '**/dist/', '**/generated/', '**/recordings/']),
   js.configs.recommended,
   tseslint.configs.strictTypeChecked,
   tseslint.configs.stylisticTypeChecked,
