@@ -4,7 +4,7 @@ export { type LoadedState, readState } from './state-files.js';
 /** What a plugin's or store's `doctor` knows about the current `aep doctor` run. */
 export interface DoctorContext {
   /** The monitor's URL and a read token, or undefined if it isn't responding. */
-  readonly collector: { readonly url: string; readonly token: string } | undefined;
+  readonly monitor: { readonly url: string; readonly token: string } | undefined;
   /** @internal The remote monitor in `AEP_URL`, if any. It may be unreachable. */
   readonly remote?: { readonly url: string; readonly token: string | undefined } | undefined;
   /** The command's working directory, or undefined if it was deleted. */

@@ -11,7 +11,7 @@ import { checkStorage } from '../../src/storage/doctor.js';
 /** Returns a line for each warning and problem. */
 async function doctor(data: string, minFreeMb = 0): Promise<string> {
   const { values } = loadSomeSettings(dataSettings, { options: { data } });
-  const findings = checkStorage({ ...values, 'min-free-mb': minFreeMb }, { collector: undefined });
+  const findings = checkStorage({ ...values, 'min-free-mb': minFreeMb }, { monitor: undefined });
   return (await Array.fromAsync(findings))
     .filter(({ level }) => level !== 'ok')
     .map(({ level, text }) => `${level}: ${text}`)

@@ -45,7 +45,7 @@ export const otlpExportPlugin = definePlugin({
       },
     };
   },
-  async *doctor(_values, { collector: monitor }) {
+  async *doctor(_values, { monitor }) {
     if (monitor === undefined) return;
     const api = createClient({ ...monitor, fetch: nodeFetch });
     const response = await api.call('GET /api/otlp-export').catch(ignoreNotFound);

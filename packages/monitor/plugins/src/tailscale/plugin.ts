@@ -15,7 +15,7 @@ import { closeTunnel, TUNNEL } from './tunnel-file.js';
 export const tailscalePlugin = definePlugin({
   name: 'tailscale',
   needs: { api: API, settings: SETTINGS },
-  doctor: ({ data }, { collector: monitor }) => checkTunnel(data, monitor?.url),
+  doctor: ({ data }, { monitor }) => checkTunnel(data, monitor?.url),
   async setup(host, values, { api, settings }) {
     const tunnelState = await host.state.open(TUNNEL);
     const enqueue = serial();

@@ -59,7 +59,7 @@ export const uplinkPlugin = definePlugin({
       },
     };
   },
-  async *doctor(_values, { collector: monitor }) {
+  async *doctor(_values, { monitor }) {
     if (monitor === undefined) return;
     const api = createClient({ ...monitor, fetch: nodeFetch });
     const response = await api.call('GET /api/uplink', { check: 'now' }).catch(ignoreNotFound);

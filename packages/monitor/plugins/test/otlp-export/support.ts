@@ -25,7 +25,7 @@ export async function startExport(settings: Settings, logger?: Logger) {
   return {
     ...endpoint,
     api: createClient(monitor),
-    doctor: () => Array.fromAsync(otlpExportPlugin.doctor!({} as never, { collector: monitor })),
+    doctor: () => Array.fromAsync(otlpExportPlugin.doctor!({} as never, { monitor })),
   };
 }
 

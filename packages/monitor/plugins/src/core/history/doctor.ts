@@ -4,10 +4,7 @@ import { nodeFetch } from '@aepkit/model/api/node';
 import { type DoctorContext, type Finding, ok, warning } from '@aepkit/plugin/doctor';
 
 /** Checks this machine's clock against the monitor (if it responds) and the latest Events. */
-export async function* checkClock({
-  collector: monitor,
-  remote,
-}: DoctorContext): AsyncGenerator<Finding> {
+export async function* checkClock({ monitor, remote }: DoctorContext): AsyncGenerator<Finding> {
   const target = remote ?? monitor;
   if (target === undefined) return;
   const api = createClient({ ...target, fetch: nodeFetch });

@@ -49,7 +49,7 @@ export const ignoredPlugin = definePlugin({
   },
 });
 
-async function* checkIgnored({ collector: monitor }: DoctorContext): AsyncGenerator<Finding> {
+async function* checkIgnored({ monitor }: DoctorContext): AsyncGenerator<Finding> {
   if (monitor === undefined) return;
   const api = createClient({ ...monitor, fetch: nodeFetch });
   const response = await api.call('GET /api/ignored').catch(ignoreNotFound);

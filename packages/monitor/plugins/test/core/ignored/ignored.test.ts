@@ -12,7 +12,7 @@ it('aep doctor says what was ignored and from whom, and warns only if something 
   await using endpoint = await startPlugins([apiPlugin, ignoredPlugin]);
   const { authorization = '' } = await endpoint.authorize('owner-file');
   const monitor = { url: endpoint.url, token: authorization.slice('Bearer '.length) };
-  const doctor = () => Array.fromAsync(ignoredPlugin.doctor!({} as never, { collector: monitor }));
+  const doctor = () => Array.fromAsync(ignoredPlugin.doctor!({} as never, { monitor }));
   expect(await doctor()).toMatchObject([{ level: 'ok' }]);
 
   const { ignored } = endpoint.host;

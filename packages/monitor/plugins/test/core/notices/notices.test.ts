@@ -10,7 +10,7 @@ import { startHistory } from '../support.js';
 const start = (data: string) => startHistory({ data }, [noticesPlugin]);
 const doctor = (data: string) =>
   Array.fromAsync(
-    noticesPlugin.doctor?.({ data } as PluginValues<never>, { collector: undefined }) ?? [],
+    noticesPlugin.doctor?.({ data } as PluginValues<never>, { monitor: undefined }) ?? [],
   );
 
 it.each<[string, (file: string) => Promise<void>]>([

@@ -46,7 +46,7 @@ export async function* checkAgents(
 }
 
 /** Returns a client for the monitor that hooks send to, if there is one. */
-function connect({ collector: monitor, remote }: DoctorContext) {
+function connect({ monitor, remote }: DoctorContext) {
   const target = remote ?? monitor;
   if (target === undefined) return undefined;
   return createClient({
