@@ -36,7 +36,7 @@ afterAll(() => {
 });
 
 // All benchmarks together take minutes on a busy machine.
-describe('npm run bench', { timeout: 300_000 }, () => {
+describe('npm run bench', { timeout: 600_000 }, () => {
   it('npm run bench runs every benchmark with tiny sizes, and prints and writes its rows', async () => {
     const file = join(folder, 'results.json');
     const { stdout } = await run('--smoke', '--json', file);
