@@ -10,7 +10,7 @@ import { SENDER_CHECKS } from './sender-checks.js';
 import { SHARED_CHECKS } from './shared-checks.js';
 import { type LogCheck, type LogTarget, LogTrial } from './trial.js';
 
-const ALL_CHECKS = [
+export const ALL_CHECKS: readonly LogCheck[] = [
   CHECKS,
   SHARED_CHECKS,
   KEEP_CHECKS,
@@ -35,14 +35,17 @@ type Outcome = Pick<CheckResult, 'result' | 'detail'>;
  * ```
  */
 export async function* checkLog(target: LogTarget): AsyncGenerator<CheckResult> {
+  for (const check of ALL_CHECKS) yield await runTrial(check, target);
+}
+
+/** Runs one check within the timeout, and closes the logs that it opened. */
+export async function runTrial(check: LogCheck, target: LogTarget): Promise<CheckResult> {
   const { timeoutMs = DEFAULT_TIMEOUT_MS } = target;
   const timedOut: Outcome = { result: 'failed', detail: `it didn't finish in ${timeoutMs} ms` };
-  for (const check of ALL_CHECKS) {
-    const trial = new LogTrial(target);
-    const outcome = (await within(systemTimers, timeoutMs, runCheck(check, trial))) ?? timedOut;
-    await within(systemTimers, timeoutMs, trial.close());
-    yield { name: check.name, rule: check.rule, section: 'aepkit', ...outcome };
-  }
+  const trial = new LogTrial(target);
+  const outcome = (await within(systemTimers, timeoutMs, runCheck(check, trial))) ?? timedOut;
+  await within(systemTimers, timeoutMs, trial.close());
+  return { name: check.name, rule: check.rule, section: 'aepkit', ...outcome };
 }
 
 async function runCheck({ needs, run }: LogCheck, trial: LogTrial): Promise<Outcome> {

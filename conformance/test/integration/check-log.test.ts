@@ -7,6 +7,7 @@ import { hasPostgres, startPostgres } from '@aepkit/testkit/postgres';
 import { expect, it, onTestFinished } from 'vitest';
 
 import { checkLog, type LogTarget } from '../../src/log.js';
+import { ALL_CHECKS, runTrial } from '../../src/log/check-log.js';
 
 const SHARED = [
   'shared',
@@ -47,10 +48,9 @@ async function check(open: LogTarget['open']) {
   };
 }
 
-/** Returns the first result with this name. */
-async function findResult(name: string, target: LogTarget) {
-  for await (const result of checkLog(target)) if (result.name === name) return result;
-  return undefined;
+function runOnly(name: string, target: LogTarget) {
+  const named = ALL_CHECKS.find((each) => each.name === name)!;
+  return runTrial(named, target);
 }
 
 it.each([
@@ -176,7 +176,7 @@ it.each<[string, (log: EventLog) => Partial<EventLog>]>([
     const log = memoryLog();
     return { ...log, ...mistake(log) };
   };
-  expect(await findResult(name, { open })).toMatchObject({ result: 'failed' });
+  expect(await runOnly(name, { open })).toMatchObject({ result: 'failed' });
 });
 
 it('a log that lacks a required member fails every check, and none is skipped', async () => {
@@ -267,5 +267,5 @@ it.each<[string, string, (log: EventLog, number: number) => object]>([
     opened += 1;
     return { ...log, ...mistake(log, opened) };
   };
-  expect(await findResult(name, { open, timeoutMs: 1000 })).toMatchObject({ result: 'failed' });
+  expect(await runOnly(name, { open, timeoutMs: 1000 })).toMatchObject({ result: 'failed' });
 });
