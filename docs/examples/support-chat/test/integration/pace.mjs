@@ -1,8 +1,12 @@
-// Preloaded into the app, so that the test sets the scripted model's pace instead of the clock.
+// Runs before the app, so that the test sets the scripted model's pace instead of the clock.
 // Each line on standard input is how many more chunks the model may write.
+import { flushCompileCache } from 'node:module';
 import { createInterface } from 'node:readline';
 
 import { scriptedModel } from '../../scripted-model.js';
+
+// Node would only save the cache on exit, and the tests kill the app.
+flushCompileCache();
 
 const WORD_MS = 120;
 const waiting = [];

@@ -1,11 +1,14 @@
 import { once } from 'node:events';
+import { createRequire } from 'node:module';
 import { connect, createServer } from 'node:net';
 import { join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
+import { pathToFileURL } from 'node:url';
 
 import { launch, reservePort, tempDir } from '@aepkit/testkit';
 import { hasPostgres, startPostgres } from '@aepkit/testkit/postgres';
 import { skipUnless } from '@aepkit/testkit/system';
+import { build } from 'esbuild';
 import pg from 'pg';
 import { afterAll, describe, expect, onTestFinished } from 'vitest';
 
@@ -14,6 +17,30 @@ export const FOLDER = join(import.meta.dirname, '../..');
 export const GREETING =
   'Thanks for writing! Orders leave our warehouse within two days, and usually arrive within five. I can list your orders, cancel one that is still being packed, or ask a manager to refund one that was not what you had hoped for. Just tell me the order number.';
 export const words = (count) => GREETING.split(' ').slice(0, count).join(' ');
+
+/** Every test starts the app, and that costs half as much from one file as from its modules. */
+async function bundleApp() {
+  const outfile = (await tempDir()).file('server.mjs');
+  // The app uses esbuild too, which only works from its own folder.
+  const esbuild = pathToFileURL(createRequire(import.meta.url).resolve('esbuild')).href;
+  await build({
+    entryPoints: [join(FOLDER, 'server.js')],
+    inject: [join(import.meta.dirname, 'pace.mjs')],
+    outfile,
+    bundle: true,
+    platform: 'node',
+    format: 'esm',
+    alias: { esbuild },
+    external: [esbuild],
+    define: { 'import.meta.dirname': JSON.stringify(FOLDER) },
+    banner: {
+      js: "const require = process.getBuiltinModule('module').createRequire(import.meta.url);",
+    },
+  });
+  return outfile;
+}
+
+let bundle;
 
 /** Starts the app in a process of its own. Its model is silent until `write` is called. */
 export async function startApp(settings = {}) {
@@ -29,7 +56,7 @@ export async function startApp(settings = {}) {
     MODEL_API_KEY: undefined,
     ...settings,
   };
-  const args = ['--import', './test/integration/pace.mjs', 'server.js'];
+  const args = [await (bundle ??= bundleApp())];
   const runs = [];
   const app = {
     port,
