@@ -14,9 +14,10 @@ const MAC_APPS = [
 
 const FLAGS = [
   '--disable-gpu',
-  // The pop-ups of the address bar cost a second for each window. This list replaces that of
-  // Playwright, which needs `PaintHolding` off.
-  '--disable-features=WebUIOmniboxPopup,WebUIOmniboxAimPopup,PaintHolding,MediaRouter',
+  // The pop-ups of the address bar cost a second for each window, and a spare renderer is
+  // discarded with each context. This list replaces that of Playwright, which needs
+  // `PaintHolding` off.
+  '--disable-features=WebUIOmniboxPopup,WebUIOmniboxAimPopup,SpareRendererForSitePerProcess,PaintHolding,MediaRouter',
   '--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1',
   '--no-proxy-server',
 ];
