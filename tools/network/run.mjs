@@ -22,7 +22,7 @@ const here = (path) => join(import.meta.dirname, path);
 const AEP = here('../../apps/cli/bin/aep.js');
 
 const progress = new EventEmitter();
-/** Number of Events that the collector has acknowledged. */
+/** Number of Events that the monitor has acknowledged. */
 let acknowledged = 0;
 /** Number of Events that the reader has printed for each session, without a hole. */
 const printed = new Map(SESSIONS.map((session) => [session, 0]));
@@ -117,8 +117,8 @@ async function prepare(home) {
         laptop.node([here('lossy-proxy.mjs'), ADDRESSES[1], PORT, LOSS], env),
         onLine,
       ),
-    collector: () =>
-      follow('the collector', server.node([AEP, 'monitor', ...listen], env), () => undefined),
+    monitor: () =>
+      follow('the monitor', server.node([AEP, 'monitor', ...listen], env), () => undefined),
     reader: () =>
       follow('the reader', laptop.node([AEP, ...tail, ...filter], env), createReaderCheck()),
     uploader() {
@@ -139,15 +139,15 @@ async function run(home) {
   await until(() => proxyLine === 'ready');
 
   const running = {
-    collector: start.collector(),
+    monitor: start.monitor(),
     reader: start.reader(),
     uploader: start.uploader(),
   };
   // The uploader never repeats an acknowledged Event, so the reader would miss a lost one.
   const crashes = [
-    ['collector', () => acknowledged >= 0.2 * EVENTS],
+    ['monitor', () => acknowledged >= 0.2 * EVENTS],
     ['uploader', () => acknowledged >= 0.4 * EVENTS],
-    ['collector', () => acknowledged >= 0.6 * EVENTS],
+    ['monitor', () => acknowledged >= 0.6 * EVENTS],
     ['reader', () => countPrinted() >= 0.6 * EVENTS],
   ];
   for (const [name, isDue] of crashes) {
