@@ -80,5 +80,8 @@ function rerunCommand(failure) {
   if (failure.type !== 'test') return `${command} ${path}`;
   // Dots stand in for whatever a shell or a regular expression would interpret.
   const pattern = failure.name.replace(/[^\w ,:/-]/g, '.');
-  return `${command} ${path} -t "${pattern.replace(/^-/, '.')}"`;
+  // With another day's seed, no test would have this title, and the rerun would seem to pass.
+  const seed = /\bseed (-?\d+)/.exec(failure.name)?.[1];
+  const variable = seed === undefined ? '' : `AEPKIT_SEED=${seed} `;
+  return `${variable}${command} ${path} -t "${pattern.replace(/^-/, '.')}"`;
 }
