@@ -1,6 +1,7 @@
 import type { WireEvent } from '@aepkit/envelope';
 
 import type { SubscribeOptions } from '../resume/subscription.js';
+import type { DuplexConnection } from './duplex-connection.js';
 
 /** A subscription is `live` once it has caught up with the stored Events. */
 export type FeedState = 'offline' | 'replaying' | 'live';
@@ -8,7 +9,11 @@ export type FeedState = 'offline' | 'replaying' | 'live';
 /** Sees a subscription's Events as they arrive, however slowly its loop reads. Must not throw. */
 export interface Feed {
   receive(wire: WireEvent): void;
-  setState(state: FeedState): void;
+  /**
+   * @param connection the subscription's own. Use no other: a connection keeps the login that it
+   * was opened with, so an older one may belong to someone else
+   */
+  setState(state: FeedState, connection: DuplexConnection): void;
 }
 
 /** Runs a subscription for a feed alone, until its signal aborts. Rejects if it's refused. */

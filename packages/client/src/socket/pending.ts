@@ -5,6 +5,7 @@ import { after, BoundedMap, systemTimers } from '@aepkit/utils';
 import { isAnswerable, OpenRequests, REQUEST_TYPES } from '../control/open-requests.js';
 import type { EventOf } from '../event-of.js';
 import type { SubscribeOptions } from '../resume/subscription.js';
+import type { DuplexConnection } from './duplex-connection.js';
 import type { Feed, FeedState, Follow } from './feed.js';
 
 /** What's open in a subscription's sessions. Each list has the oldest first. */
@@ -34,8 +35,6 @@ export interface SocketSubscribeOptions extends SubscribeOptions {
 interface Host {
   readonly ended: AbortSignal;
   readonly follow: Follow;
-  /** Resolves to undefined if the roster is unavailable or incomplete. */
-  claimedSessions(): Promise<ReadonlySet<string> | undefined>;
   fail(error: unknown): void;
 }
 
@@ -98,6 +97,7 @@ class PendingWatcher implements Feed {
   readonly #endedRuns = new BoundedMap<true>(MAX_RUNS);
   #presence = new Map<string | undefined, Presence>();
   #state: FeedState = 'offline';
+  #connection: DuplexConnection | undefined;
   #reported: readonly (readonly AepEvent[])[] | undefined;
   /** The next or current look at the roster. */
   #poll: { readonly delayMs: number; readonly cancel: () => void } | undefined;
@@ -105,7 +105,6 @@ class PendingWatcher implements Feed {
   constructor(onPending: (pending: Pending) => void, host: Host) {
     this.#onPending = onPending;
     this.#host = host;
-    host.ended.addEventListener('abort', () => this.setState('offline'));
   }
 
   receive(wire: WireEvent): void {
@@ -123,9 +122,10 @@ class PendingWatcher implements Feed {
     this.#update('present');
   }
 
-  setState(state: FeedState): void {
+  setState(state: FeedState, connection: DuplexConnection): void {
     if (state === this.#state) return;
     this.#state = state;
+    this.#connection = connection;
     // Misses on either side of an outage don't add up.
     for (const [session, presence] of this.#presence) {
       if (SHOWN.includes(presence)) this.#presence.set(session, 'present');
@@ -188,8 +188,11 @@ class PendingWatcher implements Feed {
     const poll = this.#poll;
     // The roster may be older than a session that appears while we wait.
     const sessions = [...this.#presence];
-    const claimed = await this.#host.claimedSessions();
+    const roster = await this.#connection?.roster().catch(() => undefined);
     if (poll !== this.#poll) return;
+    // A roster that's missing or incomplete says nothing about who has gone.
+    const entries = roster?.isTruncated === false ? roster.entries : undefined;
+    const claimed = entries && new Set(entries.map(({ session }) => session));
     for (const [session = '', presence] of sessions) {
       const isClaimed = claimed?.has(session) ?? presence !== 'gone';
       this.#presence.set(session, isClaimed ? 'present' : AFTER_MISS[presence]);

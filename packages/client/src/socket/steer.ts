@@ -9,7 +9,7 @@ import {
   sourceUri,
   type WireEvent,
 } from '@aepkit/envelope';
-import { isAck } from '@aepkit/envelope/internal';
+import { isAck, toWireEvents } from '@aepkit/envelope/internal';
 import { RUN_ENDS } from '@aepkit/taxonomy/internal';
 import {
   abortable,
@@ -27,6 +27,7 @@ import {
 import type { EffectiveAnswer } from '../control/check-answer.js';
 import { REQUEST_TYPES, RESPOND } from '../control/open-requests.js';
 import { abortedError, ClientError, closedError, quoteEndpoint } from '../errors.js';
+import type { DuplexConnection } from './duplex-connection.js';
 import type { Feed, FeedState, Follow } from './feed.js';
 
 /**
@@ -50,8 +51,6 @@ interface Link {
   /** The sender's name. */
   readonly agent: string;
   readonly follow: Follow;
-  /** Makes one attempt, and resolves once the endpoint has confirmed it. */
-  send(command: AepEvent): Promise<void>;
 }
 
 /** A command about an Event that the caller has. */
@@ -98,7 +97,7 @@ export async function steer(link: Link, intent: Intent, options: SteerOptions = 
   if (session === undefined) throw new TypeError('pass an Event that belongs to a session');
   const timeoutMs = checkDuration('timeoutMs', options.timeoutMs ?? TIMEOUT_MS);
   const position = positionOf(target);
-  const exchange = new Exchange(link, intent);
+  const exchange = new Exchange(link.agent, intent);
   const done = new AbortController();
 
   // The replay shows what has happened since the Event, which the caller may not know yet.
@@ -126,11 +125,13 @@ export async function steer(link: Link, intent: Intent, options: SteerOptions = 
 class Exchange implements Feed {
   /** The endpoint's code, if it refused the latest attempt. */
   lastRefusal: string | undefined;
-  readonly #link: Link;
+  readonly #agent: string;
   readonly #intent: Intent;
   readonly #change = new Wakeup();
   #command: AepEvent;
   #state: FeedState = 'offline';
+  /** Set while the subscription is in place, without which the ack couldn't be seen. */
+  #connection: DuplexConnection | undefined;
   #ack: AepEvent | undefined;
   /** Whether there's nothing left for the command to act on. */
   #isTooLate: boolean;
@@ -140,8 +141,8 @@ class Exchange implements Feed {
   #isSending = false;
   #failure: unknown;
 
-  constructor(link: Link, intent: Intent) {
-    this.#link = link;
+  constructor(agent: string, intent: Intent) {
+    this.#agent = agent;
     this.#intent = intent;
     this.#command = this.#createCommand();
     this.#isTooLate = this.#isEndedBy(intent.target);
@@ -160,8 +161,9 @@ class Exchange implements Feed {
     this.#change.wake();
   }
 
-  setState(state: FeedState): void {
+  setState(state: FeedState, connection: DuplexConnection): void {
     this.#state = state;
+    this.#connection = state === 'offline' ? undefined : connection;
     if (state === 'offline') this.#refusedSince = undefined;
     this.#change.wake();
   }
@@ -171,10 +173,9 @@ class Exchange implements Feed {
     while (!signal.aborted) {
       if (this.#ack?.type === 'control.accepted') return true;
       this.#checkFailure();
-      // The ack can only be seen with the subscription in place.
-      const canSend = this.#state !== 'offline' && !this.#isSending;
-      const waitMs = canSend ? this.#nextSendAt - performance.now() : Infinity;
-      if (waitMs <= 0) void this.#send();
+      const connection = this.#isSending ? undefined : this.#connection;
+      const waitMs = connection === undefined ? Infinity : this.#nextSendAt - performance.now();
+      if (connection !== undefined && waitMs <= 0) void this.#send(connection);
       else await within(systemTimers, waitMs, this.#change.wait(), signal);
     }
     return false;
@@ -205,10 +206,10 @@ class Exchange implements Feed {
   }
 
   /** Every attempt has the same id, so the agent acts at most once (AEP-0004 §2.3). */
-  async #send(): Promise<void> {
+  async #send({ queue }: DuplexConnection): Promise<void> {
     this.#isSending = true;
     try {
-      await this.#link.send(this.#command);
+      await queue.add(toWireEvents(this.#command), { resend: false });
       this.lastRefusal = undefined;
       this.#nextSendAt = performance.now() + RESEND_INTERVAL_MS;
     } catch (error) {
@@ -246,7 +247,7 @@ class Exchange implements Feed {
   }
 
   #createCommand(): AepEvent {
-    const { agent } = this.#link;
+    const agent = this.#agent;
     return defined({
       aep: AEP_VERSION,
       id: createId(),

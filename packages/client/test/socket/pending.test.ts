@@ -1,13 +1,16 @@
 import { expect, it, onTestFinished } from 'vitest';
 
 import { connect as connectHttp } from '../../src/http/index.js';
-import type { SocketSubscribeOptions } from '../../src/index.js';
+import type { SocketClientOptions, SocketSubscribeOptions } from '../../src/index.js';
 import { cursor, serve, sessionEvents } from './agent-script.js';
-import { collect, scripted, type ScriptedSocket, tick } from './scripted-socket.js';
+import { collect, scripted, tick } from './scripted-socket.js';
 
 /** Subscribes with `onPending`, and records each call as `requests | runs | gone`. */
-function openPage(options: SocketSubscribeOptions = { from: 'all' }) {
-  const { client, clock, sockets, socket } = scripted();
+function openPage(
+  options: SocketSubscribeOptions = { from: 'all' },
+  clientOptions?: SocketClientOptions,
+) {
+  const { client, clock, sockets, socket } = scripted(clientOptions, true);
   onTestFinished(() => client.close());
   const calls: string[] = [];
   const subscription = client.subscribe({
@@ -18,21 +21,16 @@ function openPage(options: SocketSubscribeOptions = { from: 'all' }) {
   });
   const make = sessionEvents('s');
   const turn = [make('run.started', { run: 'r' }), make('attention.requested', { run: 'r' })];
-  let control: ScriptedSocket | undefined;
+  const polls = () => sockets.flatMap((each) => each.frames('roster'));
   return {
     ...{ calls, clock, make, turn, socket, sockets, subscription },
-    polls: () => control?.frames('roster').length ?? 0,
+    polls: () => polls().length,
     /** Lets time pass, and answers the latest roster request with these sessions. */
     async poll(ms: number, sessions: readonly string[], over = {}) {
-      const count = sockets.length;
       await clock.advance(ms);
-      if (sockets.length > count) {
-        control = socket();
-        control.greet();
-      }
-      const { id } = control!.frames('roster').at(-1)!;
+      const asking = sockets.findLast((each) => each.frames('roster').length > 0)!;
       const entries = sessions.map((session) => ({ session }));
-      control!.say({ type: 'roster', id, entries, ...over });
+      asking.say({ type: 'roster', id: polls().at(-1)!.id, entries, ...over });
       await tick();
     },
   };
@@ -62,6 +60,19 @@ it('each live change is reported once, and polling stops with the last end', asy
   await page.clock.advance(20_000);
   expect(page.calls).toEqual(['||', '|s-0|', 's-1|s-0|', '|s-0|', '||']);
   expect(page.polls()).toBe(1);
+  expect(page.sockets).toHaveLength(1);
+});
+
+it.each([
+  ['replaces a silent socket', 0, 2],
+  ["leaves alone a socket that's paused for a slow reader", 20, 1],
+])("a roster that doesn't arrive %s", async (_, unread, sockets) => {
+  const page = openPage({ from: 'all' }, { maxReceivedBytes: 20_000 });
+  const feed = serve(page.socket(), ...page.turn, cursor('c1'));
+  feed.say(...Array.from({ length: unread }, () => page.make('progress.status')));
+  await page.clock.advance(31_000);
+  expect(page.sockets).toHaveLength(sockets);
+  expect(feed.closedWith !== undefined).toBe(sockets > 1);
 });
 
 it('an agent has gone after three rosters without it, and comes back', async () => {
@@ -122,6 +133,7 @@ it.each<SocketSubscribeOptions>([
   ]);
   await page.poll(0, ['s']);
   expect(page.calls).toEqual(['s-1|s-0|']);
+  expect(feed.frames('roster')).toHaveLength(1);
   page.subscription.close();
   expect(feed.closedWith).toBe(1000);
 });

@@ -1,8 +1,8 @@
 import type { AepEvent } from '@aepkit/envelope';
 import { validatePayload } from '@aepkit/taxonomy';
-import { expect, it, onTestFinished } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 
-import type { ClientError, SocketClient } from '../../src/index.js';
+import type { ClientError, SocketClient, SocketClientOptions } from '../../src/index.js';
 import { cursor, serve, sessionEvents } from './agent-script.js';
 import { scripted, tick } from './scripted-socket.js';
 
@@ -12,8 +12,12 @@ const cancel: Call = (client, request) => client.cancel(request);
 const pause: Call = (client, request) => client.pause(request);
 
 /** Makes a call about an open request, and lets its first attempt reach the endpoint. */
-async function start(call: Call = allow, replay: readonly unknown[] = [cursor('c1')]) {
-  const { client, clock, sockets, socket } = scripted();
+async function start(
+  call: Call = allow,
+  replay: readonly unknown[] = [cursor('c1')],
+  options?: SocketClientOptions,
+) {
+  const { client, clock, sockets, socket } = scripted(options);
   onTestFinished(() => client.close());
   const make = sessionEvents('s');
   const request = make('attention.requested', { run: 'r' });
@@ -24,14 +28,12 @@ async function start(call: Call = allow, replay: readonly unknown[] = [cursor('c
   );
   const feed = serve(socket(), ...replay);
   await tick();
-  socket().greet();
-  await tick();
 
   const commands = () =>
     sockets.flatMap(({ sent }) => sent).filter((message) => 'aep' in message) as AepEvent[];
   const cause = () => commands().at(-1)!.id;
   return {
-    ...{ client, clock, socket, feed, make, request, commands },
+    ...{ client, clock, socket, sockets, feed, make, request, commands },
     outcome: () => tick().then(() => outcome),
     accept: (over = {}) => feed.say(make('control.accepted', { cause: cause(), ...over })),
     reject: (reason: string) =>
@@ -69,6 +71,47 @@ it.each<[string, Call, object]>([
   page.feed.say(page.make('session.ended'));
   expect(await page.outcome()).toBe('accepted');
   expect(page.feed.closedWith).toBe(1000);
+  expect(page.sockets).toHaveLength(1);
+});
+
+it("a click doesn't depend on the client's own connection, which may be an earlier user's", async () => {
+  const { client, socket, sockets } = scripted({ onStatus: () => undefined });
+  onTestFinished(() => client.close());
+  socket().rejectUpgrade(401);
+  socket().end();
+  await expect(client.roster()).rejects.toThrow();
+  await tick();
+
+  const make = sessionEvents('s');
+  const paused = client.pause(make('session.started'));
+  const click = serve(sockets[1]!);
+  await tick();
+  click.say(make('control.accepted', { cause: click.frames('control.pause')[0]!.id }));
+  await paused;
+  await expect(client.roster()).rejects.toMatchObject({ code: 'unauthorized' });
+});
+
+it('onRejected hears of a refused click', async () => {
+  const onRejected = vi.fn();
+  const page = await start(allow, [cursor('c1')], { onRejected });
+  await page.pass(250, 'unauthorized');
+  expect(onRejected.mock.calls).toMatchObject([
+    [{ code: 'unauthorized', cause: page.commands()[0]!.id }],
+  ]);
+});
+
+it.each([
+  ['replaces a dead socket', false],
+  ['keeps a socket that answers', true],
+])('after a click, a subscription %s', async (_, isAlive) => {
+  const page = await start();
+  page.client.subscribe();
+  const watching = serve(page.socket(), cursor('c1'));
+  page.accept();
+  expect(await page.outcome()).toBe('accepted');
+  if (isAlive) watching.say({ ...watching.frames('ping')[0], type: 'pong' });
+  await page.clock.advance(3000);
+  expect(page.socket() === watching).toBe(isAlive);
 });
 
 it('a subscription that is backing off reconnects once an answer has gone through', async () => {
@@ -168,14 +211,13 @@ it('an agent that dies with the command is reported as gone', async () => {
 
 it("the endpoint's outage doesn't count toward the time that an agent gets", async () => {
   const page = await start();
-  const sending = page.socket();
   await page.pass(250, 'no-route');
   page.feed.end();
   await page.clock.advance(5000);
   serve(page.socket(), cursor('c1'), cursor('c2'));
   await tick();
   expect(page.commands()).toHaveLength(2);
-  sending.say({ type: 'error', cause: page.commands()[1]!.id, code: 'no-route' });
+  page.socket().say({ type: 'error', cause: page.commands()[1]!.id, code: 'no-route' });
   expect(await page.outcome()).toBe('waiting');
 });
 
@@ -183,11 +225,11 @@ it('a command is resent unchanged after a reconnect', async () => {
   const page = await start();
   page.socket().end();
   await page.pass(750);
-  page.socket().greet();
+  const next = serve(page.socket(), cursor('c1'));
   await tick();
   const [first] = page.commands();
   expect(page.commands()).toEqual([first, first]);
-  page.accept();
+  next.say(page.make('control.accepted', { cause: first!.id }));
   expect(await page.outcome()).toBe('accepted');
 });
 
