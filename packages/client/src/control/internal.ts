@@ -1,1 +1,1 @@
-export { acceptsRespond, isSameRequest, RESPOND } from './open-requests.js';
+export { acceptsRespond, isSameRequest, requestKey, RESPOND } from './open-requests.js';

@@ -28,14 +28,14 @@ const MAX_REQUESTS = 10_000;
  *
  * An answer closes its request even if it arrives first, while `session.ended` only closes those
  * already seen. A request also closes at its `expires_at`, or with a `control.accepted` that names
- * it as its subject, as in `@aepkit/model/activity`. Only a request's own source can close it, so
- * that other emitters can't hide it.
+ * it as its subject, as in `@aepkit/model/activity`. Only a request's own session and source can
+ * close it, so that other senders can't hide it.
  */
 export class OpenRequests {
   readonly #open = new BoundedMap<WireEvent>(MAX_REQUESTS);
   readonly #endEvents = new BoundedMap<AepEvent>(MAX_REQUESTS);
-  /** The latest `source` for each request id, used to detect collisions. */
-  readonly #sources = new BoundedMap<string>(MAX_REQUESTS);
+  /** The latest request's key for each id, used to detect collisions. */
+  readonly #keys = new BoundedMap<string>(MAX_REQUESTS);
   readonly #disputedIds = new BoundedMap<true>(MAX_REQUESTS);
 
   /** Takes the next Event, with or without its JSON. It ignores all but {@link REQUEST_TYPES}. */
@@ -48,25 +48,30 @@ export class OpenRequests {
     } else if (event.type === 'session.ended') {
       this.#endSession(event);
     } else if (event.subject !== undefined && REQUEST_TYPES.includes(event.type)) {
-      this.#end(dedupeKey({ source: event.source, id: event.subject }), event);
+      this.#end(requestKey({ ...event, id: event.subject }), event);
     }
   }
 
   /** Returns the open requests, oldest first. */
   list(): readonly WireEvent[] {
-    return [...this.#open.values()]
-      .filter(({ event }) => !hasExpired(event))
-      .sort((a, b) => Date.parse(a.event.time) - Date.parse(b.event.time));
+    return this.listUnended().filter(({ event }) => !hasExpired(event));
+  }
+
+  /** Includes the requests that have only expired by this machine's clock. @internal */
+  listUnended(): readonly WireEvent[] {
+    return [...this.#open.values()].sort(
+      (a, b) => Date.parse(a.event.time) - Date.parse(b.event.time),
+    );
   }
 
   /** Returns whether the request is open. */
   has(request: AepEvent): boolean {
-    return this.#open.has(dedupeKey(request)) && !hasExpired(request);
+    return this.#open.has(requestKey(request)) && !hasExpired(request);
   }
 
   /** Returns the latest Event that ended the request. An expired one may have none. */
   endOf(request: AepEvent): AepEvent | undefined {
-    return this.#endEvents.get(dedupeKey(request));
+    return this.#endEvents.get(requestKey(request));
   }
 
   /**
@@ -79,13 +84,13 @@ export class OpenRequests {
 
   #add(wire: WireEvent): void {
     const { event } = wire;
-    const key = dedupeKey(event);
+    const key = requestKey(event);
     const existing = this.#open.get(key);
-    const hasOtherSource = (this.#sources.get(event.id) ?? event.source) !== event.source;
-    if (hasOtherSource || (existing !== undefined && !isSameRequest(existing, wire))) {
+    const isFromElsewhere = (this.#keys.get(event.id) ?? key) !== key;
+    if (isFromElsewhere || (existing !== undefined && !isSameRequest(existing, wire))) {
       this.#disputedIds.set(event.id, true);
     }
-    this.#sources.set(event.id, event.source);
+    this.#keys.set(event.id, key);
 
     const hasMoreContent =
       existing === undefined ||
@@ -95,7 +100,7 @@ export class OpenRequests {
 
   #endSession(end: AepEvent): void {
     for (const { event: request } of [...this.#open.values()]) {
-      if (isBefore(request, end)) this.#end(dedupeKey(request), end);
+      if (isBefore(request, end)) this.#end(requestKey(request), end);
     }
   }
 
@@ -103,6 +108,11 @@ export class OpenRequests {
     this.#open.delete(key);
     this.#endEvents.set(key, endEvent);
   }
+}
+
+/** Includes the session, since an endpoint verifies who writes to that, but not `source`. */
+export function requestKey({ source, session, id }: AepEvent): string {
+  return dedupeKey({ source, id: JSON.stringify([session, id]) });
 }
 
 function hasExpired({ data }: AepEvent): boolean {

@@ -88,6 +88,18 @@ describe('OpenRequests', () => {
     expect(requests.isDisputed(request('b').event)).toBe(false);
   });
 
+  it.each(['attention.answered', 'attention.resolved', 'attention.timeout', 'control.accepted'])(
+    "%s closes nothing from another session, even with the request's source",
+    (type) => {
+      const source = 'aep://h/agent/real';
+      const asked = request('a', { source });
+      const end = (session: string) => make(type, { source, session, subject: 'a', cause: 'c' });
+      expect(open(asked, end('other'))).toEqual(['a']);
+      expect(open(end('other'), asked)).toEqual(['a']);
+      expect(open(asked, end('s'))).toEqual([]);
+    },
+  );
+
   it('OpenRequests keeps the copy with the highest capture level', () => {
     const requests = new OpenRequests();
     const id = 'a';

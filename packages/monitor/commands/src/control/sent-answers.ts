@@ -1,6 +1,7 @@
 // An agent's ack only means that an answer has arrived. Whether it took effect shows up later.
+import { requestKey } from '@aepkit/client/internal/control';
 import { oneLine, paint } from '@aepkit/commands';
-import { type AepEvent, dedupeKey, type JsonObject } from '@aepkit/envelope';
+import type { AepEvent, JsonObject } from '@aepkit/envelope';
 import { CONFIRM_WITHIN_MS, nameDecision } from '@aepkit/model/activity';
 import { after, backgroundTimers, ownString } from '@aepkit/utils';
 
@@ -20,7 +21,7 @@ export function closesRequest({ type }: AepEvent): boolean {
 
 /** Tracks sent answers until their agents confirm them. */
 export class SentAnswers {
-  /** Requests whose answer has no result yet, by their dedupe key. */
+  /** Requests whose answer has no result yet, by `requestKey`. */
   readonly #pending = new Map<string, SentAnswer & { readonly tool: string | null }>();
   readonly #results: string[] = [];
   readonly #onResult: () => void;
@@ -36,20 +37,20 @@ export class SentAnswers {
 
   /** Call this before sending an answer, because its result can arrive ahead of the ack. */
   add(request: AepEvent, entry: SentAnswer): void {
-    const key = dedupeKey(request);
+    const key = requestKey(request);
     this.#pending.set(key, { ...entry, tool: request.subject ?? null });
     after(backgroundTimers, CONFIRM_WITHIN_MS, () => this.#settle(key, NO_RESPONSE));
   }
 
   /** Call this if the agent didn't accept the answer. */
   delete(request: AepEvent): void {
-    this.#pending.delete(dedupeKey(request));
+    this.#pending.delete(requestKey(request));
   }
 
   /** Handles a live Event. `isResult` is whether one of our commands caused it. */
   push(event: AepEvent, isResult: boolean): void {
     if (!closesRequest(event)) return;
-    const key = dedupeKey({ source: event.source, id: event.subject ?? '' });
+    const key = requestKey({ ...event, id: event.subject ?? '' });
     this.#settle(key, isResult ? undefined : ELSEWHERE);
   }
 
