@@ -8,12 +8,14 @@ export type FeedState = 'offline' | 'replaying' | 'live';
 
 /** Sees a subscription's Events as they arrive, however slowly its loop reads. Must not throw. */
 export interface Feed {
-  receive(wire: WireEvent): void;
+  receive?(wire: WireEvent): void;
   /**
    * @param connection the subscription's own. Use no other: a connection keeps the login that it
    * was opened with, so an older one may belong to someone else
    */
-  setState(state: FeedState, connection: DuplexConnection): void;
+  setState?(state: FeedState, connection: DuplexConnection): void;
+  /** The endpoint has ended the subscription for good. */
+  rejected?(): void;
 }
 
 /** Runs a subscription for a feed alone, until its signal aborts. Rejects if it's refused. */

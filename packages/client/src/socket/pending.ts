@@ -21,8 +21,9 @@ export interface Pending {
 /** The `subscribe` options of the WebSocket client. */
 export interface SocketSubscribeOptions extends SubscribeOptions {
   /**
-   * Called once the subscription has caught up, and then whenever what's pending changes. Throw to
-   * end the loop.
+   * Called once the subscription has caught up, and then whenever what's pending changes. If the
+   * endpoint later ends the subscription, as after a logout, a last call empties the lists. Throw
+   * to end the loop.
    *
    * It covers whole sessions, whatever `from` is. Of the `filter`, only `session`, `agent` and
    * `source` apply. An agent has gone once its session has been missing from the roster for a few
@@ -66,12 +67,12 @@ const PENDING_TYPES = [...REQUEST_TYPES, ...RUN_ENDS, 'run.started'];
 const SESSION_ATTRIBUTES = ['session', 'agent', 'source'];
 
 /**
- * Implements `onPending`. Returns a feed if the subscription has all the Events that it needs, and
- * otherwise starts a second one.
+ * Implements `onPending`, and returns the subscription's feed. If the subscription lacks Events that
+ * it needs, it gets them from a second one.
  */
-export function watchPending(options: SocketSubscribeOptions, host: Host): Feed | undefined {
+export function watchPending(options: SocketSubscribeOptions, host: Host): Feed {
   const { onPending, from, positions, capture, filter = {} } = options;
-  if (onPending === undefined) return undefined;
+  if (onPending === undefined) return {};
   const watcher = new PendingWatcher(onPending, host);
   const clauses = Object.entries(
     (typeof filter === 'string' ? (JSON.parse(filter) ?? {}) : filter) as JsonObject,
@@ -86,7 +87,7 @@ export function watchPending(options: SocketSubscribeOptions, host: Host): Feed 
       watcher,
     )
     .catch((error: unknown) => host.fail(error));
-  return undefined;
+  return { rejected: () => watcher.rejected() };
 }
 
 class PendingWatcher implements Feed {
@@ -135,6 +136,11 @@ class PendingWatcher implements Feed {
     this.#update('unchecked');
   }
 
+  /** Nothing can be answered any more, and the page may now be in front of someone else. */
+  rejected(): void {
+    if (this.#reported !== undefined) this.#report([[], [], []]);
+  }
+
   #endRun(event: AepEvent): void {
     this.#runs.delete(runKey(event));
     this.#endedRuns.set(runKey(event), true);
@@ -144,8 +150,9 @@ class PendingWatcher implements Feed {
   #update(initial: Presence): void {
     // The rest of a replay may close what's open now.
     if (this.#state !== 'live' || this.#host.ended.aborted) return;
+    // A visitor's clock may be wrong, so it's left to the agent to report a timeout.
     const requests = this.#requests
-      .list()
+      .listUnended()
       .map(({ event }) => event)
       .filter((event) => isAnswerable(event) !== false && !this.#endedRuns.has(runKey(event)));
     const runs = [...this.#runs.values()];

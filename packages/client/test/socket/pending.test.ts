@@ -1,9 +1,9 @@
-import { expect, it, onTestFinished } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 
 import { connect as connectHttp } from '../../src/http/index.js';
-import type { SocketClientOptions, SocketSubscribeOptions } from '../../src/index.js';
+import type { ClientError, SocketClientOptions, SocketSubscribeOptions } from '../../src/index.js';
 import { cursor, serve, sessionEvents } from './agent-script.js';
-import { collect, scripted, tick } from './scripted-socket.js';
+import { collect, scripted, type ScriptedSocket, tick } from './scripted-socket.js';
 
 /** Subscribes with `onPending`, and records each call as `requests | runs | gone`. */
 function openPage(
@@ -149,6 +149,72 @@ it('without cursors, a pause marks the end of the replay', async () => {
   expect(page.calls).toEqual([]);
   await page.clock.advance(300);
   expect(page.calls).toEqual(['||']);
+});
+
+it("a request is open until its agent ends it, whatever the tab's clock says", async () => {
+  const page = openPage();
+  const data = { respond_via: ['control'], expires_at: '1960-01-01T00:00:00Z' };
+  const feed = serve(page.socket(), cursor('c0'), page.make('attention.requested', { data }));
+  feed.say(page.make('attention.timeout', { subject: 's-2' }));
+  expect(page.calls).toEqual(['||', 's-2||', '||']);
+});
+
+describe.each([
+  ['its only subscription', { from: 'all' }, 0],
+  ['the subscription that it reads', {}, 1],
+  ['the subscription behind onPending', {}, 0],
+] as const)('if a page loses %s', (_, options, lost) => {
+  const loggedOut = (socket: ScriptedSocket) => {
+    socket.rejectUpgrade(401);
+    socket.end();
+  };
+  const userChanged = (socket: ScriptedSocket) => {
+    socket.greet();
+    socket.say({ type: 'error', id: 'events', code: 'user-changed' });
+  };
+  const down = (socket: ScriptedSocket) => socket.end();
+
+  /** Shows a request, cuts the socket, and has `meet` answer the attempt to reconnect. */
+  async function lose(meet: (socket: ScriptedSocket) => void, client?: SocketClientOptions) {
+    const page = openPage({ ...options, onStatus: vi.fn() }, client);
+    const outcome = Array.fromAsync(page.subscription).catch((error: ClientError) => error.code);
+    for (const socket of page.sockets) serve(socket, cursor('c0'), ...page.turn);
+    page.sockets[lost]!.end();
+    await page.clock.advance(250);
+    meet(page.socket());
+    await tick();
+    await page.clock.advance(100);
+    return { ...page, outcome };
+  }
+
+  it.each([
+    ['unauthorized', loggedOut, {}],
+    ['user-changed', userChanged, {}],
+    ['user-changed', userChanged, { retryRejected: true }],
+  ])('to %s, its lists are emptied once (%#)', async (code, meet, client) => {
+    const page = await lose(meet, client);
+    expect(await page.outcome).toBe(code);
+    expect(page.calls).toEqual(['||', '|s-0|', 's-1|s-0|', '||']);
+  });
+
+  it.each([
+    ['an outage', down, {}],
+    ['a refusal that it retries', loggedOut, { retryRejected: true }],
+  ])('to %s, its lists stay, even once it closes', async (_, meet, client) => {
+    const page = await lose(meet, client);
+    page.subscription.close();
+    await page.outcome;
+    expect(page.calls).toEqual(['||', '|s-0|', 's-1|s-0|']);
+  });
+});
+
+it('a subscription that is refused from the start has no lists to empty', async () => {
+  const page = openPage();
+  const read = collect(page.subscription);
+  page.socket().rejectUpgrade(401);
+  page.socket().end();
+  await read.done;
+  expect([read.types(), page.calls]).toEqual([['rejected'], []]);
 });
 
 it('an error in onPending ends the loop', async () => {
