@@ -4,10 +4,23 @@ import { fakeClock, fakeRandom } from '@aepkit/testkit/fake-clock';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 
 import { connect as connectHttp, type HttpClientOptions } from '../src/http/index.js';
+import type { SocketClientOptions } from '../src/index.js';
 import { cursor, serve, sessionEvents } from './socket/agent-script.js';
-import { collect, scripted, tick } from './socket/scripted-socket.js';
+import { collect, scripted, type ScriptedSocket, tick } from './socket/scripted-socket.js';
 
 const LONG_BACKOFF = { minBackoffMs: 30_000 };
+/** The longest delays of five and thirty seconds, with the jitter that halves them. */
+const [URGENT_MS, USUAL_MS] = [2500, 15_000];
+
+type Probe = (url: string) => Promise<Response>;
+
+function respond(status: number, retryAfter?: string): Promise<Response> {
+  const headers = retryAfter === undefined ? {} : { 'retry-after': retryAfter };
+  return Promise.resolve(new Response('', { status, headers }));
+}
+
+const streamAnswers = (url: string, status: number, retryAfter?: string) =>
+  url.includes('/stream') ? respond(status, retryAfter) : respond(200);
 
 function fakePage() {
   const window = new EventTarget();
@@ -74,6 +87,81 @@ describe('over WebSocket', () => {
     expect(sockets[1]!.closedWith).toBe(1000);
     await client.close();
   });
+
+  type Fail = (socket: ScriptedSocket) => void;
+  const down: Fail = (socket) => socket.end();
+  const answers =
+    (status: number): Fail =>
+    (socket) => {
+      socket.rejectUpgrade(status);
+      socket.end();
+    };
+  const isFull: Fail = (socket) => {
+    socket.accept();
+    socket.say({ type: 'error', code: 'limit-exceeded' });
+  };
+
+  /** Fails a subscription's next eight attempts, and returns its last delay. */
+  async function backoffAfter(fail: Fail, options?: SocketClientOptions) {
+    const { client, clock, socket } = scripted(options);
+    onTestFinished(() => client.close());
+    const { items } = collect(client.subscribe());
+    serve(socket()).end();
+    for (let failures = 0; ; failures++) {
+      const delayMs = await vi.waitUntil(
+        () => items.filter((item) => item.type === 'closed')[failures]?.retryInMs,
+        { interval: 1 },
+      );
+      if (failures === 8) return delayMs;
+      await clock.advance(delayMs);
+      fail(socket());
+    }
+  }
+
+  it.each<[string, Fail, SocketClientOptions, number]>([
+    ['an outage', down, {}, URGENT_MS],
+    ["a proxy's 502", answers(502), {}, URGENT_MS],
+    ["a proxy's 503", answers(503), {}, URGENT_MS],
+    ['an outage, with minBackoffMs', down, { minBackoffMs: 500 }, USUAL_MS],
+    ['an outage, with maxBackoffMs', down, { maxBackoffMs: 30_000 }, USUAL_MS],
+    ['a 429', answers(429), {}, USUAL_MS],
+    ['close code 1013', (socket) => serve(socket).end(1013), {}, USUAL_MS],
+    ['a refused hello', isFull, {}, USUAL_MS],
+    ['a 401, with retryRejected', answers(401), { retryRejected: true }, USUAL_MS],
+  ])("a visible page's backoff after %s", async (_, fail, options, expected) => {
+    fakePage();
+    expect(await backoffAfter(fail, options)).toBe(expected);
+  });
+
+  it.each<[string, Probe, number]>([
+    ['nothing', () => Promise.reject(new TypeError('Failed to fetch')), URGENT_MS],
+    ["a proxy's 502", () => respond(502), URGENT_MS],
+    ["a proxy's 404", () => respond(404), URGENT_MS],
+    ['a 429', () => respond(429), USUAL_MS],
+    ['a stream with Retry-After', (url) => streamAnswers(url, 503, '1'), USUAL_MS],
+    ['a stream that is refused', (url) => streamAnswers(url, 403), USUAL_MS],
+    ['only the WebSocket refused', () => respond(200), USUAL_MS],
+  ])('the backoff in a browser whose probe finds %s', async (_, probe, expected) => {
+    fakePage();
+    vi.stubGlobal('location', new URL('https://app.test')).stubGlobal('fetch', probe);
+    expect(await backoffAfter(down)).toBe(expected);
+  });
+
+  it('a hidden page backs off as usual, and so does send in a visible one', async () => {
+    const page = fakePage();
+    page.turn('hidden');
+    expect(await backoffAfter(down)).toBe(USUAL_MS);
+
+    page.turn('visible');
+    const onStatus = vi.fn();
+    const { client, clock, socket } = scripted({ onStatus });
+    for (let failures = 0; failures < 8; failures++) {
+      socket().end();
+      await clock.advance(USUAL_MS);
+    }
+    expect(onStatus.mock.lastCall).toMatchObject([{ retryInMs: USUAL_MS }]);
+    await client.close();
+  });
 });
 
 describe('over HTTP', () => {
@@ -117,6 +205,19 @@ describe('over HTTP', () => {
     page.goOnline();
     await tick();
     expect(fetch).toHaveBeenCalledTimes(requests);
+  });
+
+  it.each([
+    [502, {}, URGENT_MS],
+    [429, {}, USUAL_MS],
+    [503, { 'retry-after': '1' }, USUAL_MS],
+  ])("a visible page's backoff after a %d with %o", async (status, headers, expected) => {
+    fakePage();
+    const { clock, fetch } = await subscribe(() => new Response('', { status, headers }));
+    await clock.advance(60_000);
+    fetch.mockClear();
+    await clock.advance(60_000);
+    expect(fetch).toHaveBeenCalledTimes(60_000 / expected);
   });
 
   it.each([undefined, 'include'] as const)(

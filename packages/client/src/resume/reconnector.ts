@@ -8,6 +8,8 @@ import {
 } from '@aepkit/utils';
 import { backoffMs } from '@aepkit/utils/http';
 
+import { isPageVisible } from '../page.js';
+
 const BACKOFF = {
   /**
    * The initial backoff in milliseconds. It doubles with each attempt, and jitter can shorten it.
@@ -15,7 +17,8 @@ const BACKOFF = {
    */
   minBackoffMs: 500,
   /**
-   * The maximum backoff in milliseconds.
+   * The maximum backoff in milliseconds. Unless you set this or `minBackoffMs`, a visible page's
+   * subscriptions wait at most five seconds during an outage.
    * @defaultValue 30_000
    */
   maxBackoffMs: 30_000,
@@ -23,6 +26,7 @@ const BACKOFF = {
 
 /** A connection that lasts this long resets the backoff, even if nothing arrived. */
 const STABLE_MS = 30_000;
+const MAX_URGENT_BACKOFF_MS = 5000;
 
 export type ReconnectOptions = Optional<typeof BACKOFF>;
 
@@ -31,6 +35,7 @@ export class Reconnector {
   /** The SSE `retry` field, which raises `minBackoffMs` for all later attempts. */
   retryMs = 0;
   readonly #options: Resolved<ReconnectOptions>;
+  readonly #hasDefaults: boolean;
   readonly #connect: () => void;
   readonly #timers: Timers;
   #failures = 0;
@@ -42,6 +47,7 @@ export class Reconnector {
   constructor(options: ReconnectOptions, connect: () => void, timers: Timers = systemTimers) {
     this.#timers = timers;
     this.#options = resolveLimits(options, BACKOFF);
+    this.#hasDefaults = (options.minBackoffMs ?? options.maxBackoffMs) === undefined;
     this.#connect = connect;
     if (this.#options.minBackoffMs > this.#options.maxBackoffMs) {
       throw new RangeError('minBackoffMs must not exceed maxBackoffMs');
@@ -57,12 +63,18 @@ export class Reconnector {
 
   /**
    * Schedules the next attempt, and returns its delay in milliseconds. `retryAfterMs` is the
-   * endpoint's `Retry-After`.
+   * endpoint's `Retry-After`. Set `isUrgent` if a subscription has merely lost its endpoint, which
+   * hasn't turned it away: a visible page then retries sooner.
    */
-  schedule(retryAfterMs?: number): number {
-    const { minBackoffMs, maxBackoffMs: maxMs } = this.#options;
+  schedule(
+    retryAfterMs?: number,
+    { isUrgent = false }: { readonly isUrgent?: boolean } = {},
+  ): number {
+    const { minBackoffMs, maxBackoffMs } = this.#options;
     if (performance.now() - this.#attemptStartedAt >= STABLE_MS) this.reset();
-    const minMs = Math.min(maxMs, Math.max(minBackoffMs, this.retryMs));
+    const minMs = Math.min(maxBackoffMs, Math.max(minBackoffMs, this.retryMs));
+    const hurries = isUrgent && retryAfterMs === undefined && this.#hasDefaults && isPageVisible();
+    const maxMs = hurries ? Math.max(minMs, MAX_URGENT_BACKOFF_MS) : maxBackoffMs;
     const delayMs = backoffMs(this.#failures, { minMs, maxMs }, retryAfterMs);
     this.#failures += 1;
     this.#attemptStartedAt = performance.now() + delayMs;

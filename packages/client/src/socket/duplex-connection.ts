@@ -1,5 +1,5 @@
 import type { RosterEntry } from '@aepkit/binding';
-import type { ClientHello, Frame } from '@aepkit/binding-ws/client';
+import type { Frame } from '@aepkit/binding-ws/client';
 import {
   ignoreErrors,
   isObject,
@@ -11,7 +11,7 @@ import {
 
 import { ClientError, closedError, rejectionError } from '../errors.js';
 import type { Closed, Rejected } from '../resume/items.js';
-import { ClientConnection, type ConnectionEvents, rejectedItem } from './client-connection.js';
+import { ClientConnection, type ConnectionInit, rejectedItem } from './client-connection.js';
 import type { SocketClientSettings } from './client-options.js';
 import { SendQueue } from './send-queue.js';
 
@@ -35,21 +35,24 @@ export class DuplexConnection extends ClientConnection {
   readonly #rosterRequests = new Map<string, Resolvers<Roster>>();
   #lastRosterId = 0;
 
-  constructor(settings: SocketClientSettings, hello: ClientHello, events: ConnectionEvents) {
-    super(settings, hello, {
-      ...events,
-      opened: (endpoint) => {
-        this.queue.flush();
-        for (const id of this.#rosterRequests.keys()) this.#requestRoster(id);
-        events.opened(endpoint);
-      },
-      frame: (frame) => {
-        this.#handleFrame(frame);
-        events.frame(frame);
-      },
-      closed: (end) => {
-        this.#handleEnd(end);
-        events.closed(end);
+  constructor(settings: SocketClientSettings, { events, ...init }: ConnectionInit) {
+    super(settings, {
+      ...init,
+      events: {
+        ...events,
+        opened: (endpoint) => {
+          this.queue.flush();
+          for (const id of this.#rosterRequests.keys()) this.#requestRoster(id);
+          events.opened(endpoint);
+        },
+        frame: (frame) => {
+          this.#handleFrame(frame);
+          events.frame(frame);
+        },
+        closed: (end) => {
+          this.#handleEnd(end);
+          events.closed(end);
+        },
       },
     });
     this.#settings = settings;
