@@ -4,7 +4,7 @@ import { fakeClock, fakeRandom } from '@aepkit/testkit/fake-clock';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 
 import { connect as connectHttp, type HttpClientOptions } from '../src/http/index.js';
-import type { SocketClientOptions } from '../src/index.js';
+import { connect, type SocketClientOptions } from '../src/index.js';
 import { cursor, serve, sessionEvents } from './socket/agent-script.js';
 import { collect, scripted, type ScriptedSocket, tick } from './socket/scripted-socket.js';
 
@@ -86,6 +86,22 @@ describe('over WebSocket', () => {
     await clock.advance(2500);
     expect(sockets[1]!.closedWith).toBe(1000);
     await client.close();
+  });
+
+  it.each([
+    ['is misconfigured if the server is up', () => respond(200), 'upgrade-failed'],
+    ['is retried if the server is down too', () => respond(504), undefined],
+  ])('an upgrade that goes unanswered %s', async (_, probe, code) => {
+    fakePage();
+    vi.stubGlobal('location', new URL('https://app.test')).stubGlobal('fetch', probe);
+    const clock = fakeClock();
+    class Unanswered {
+      close = vi.fn();
+    }
+    await using client = connect('/aep', { webSocket: Unanswered as never });
+    const { items } = collect(client.subscribe());
+    await clock.advance(60_000);
+    expect(items.find((item) => item.type === 'rejected')?.code).toBe(code);
   });
 
   type Fail = (socket: ScriptedSocket) => void;
