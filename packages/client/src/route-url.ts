@@ -1,5 +1,5 @@
 import type { Endpoints } from '@aepkit/binding-http/client';
-import { endpointUrl } from '@aepkit/utils/http';
+import { endpointUrl, parseUrl } from '@aepkit/utils/http';
 
 /** People often paste the URL of a route instead of the base URL. */
 const TRAILING_ROUTE = /\/(?:events|stream|socket)$/;
@@ -10,10 +10,8 @@ export function routeUrl(base: string | URL, route: keyof Endpoints, endpoints?:
   const baseUrl = endpointUrl(base, SCHEMES);
   baseUrl.pathname = `${baseUrl.pathname.replace(TRAILING_ROUTE, '').replace(/\/$/, '')}/`;
 
-  const reference = endpoints?.[route] ?? route + baseUrl.search;
-  if (!URL.canParse(reference, baseUrl.href)) {
-    throw new TypeError(`endpoints.${route} must be a URL`);
-  }
-  const url = endpointUrl(new URL(reference, baseUrl), SCHEMES);
+  const resolved = parseUrl(endpoints?.[route] ?? route + baseUrl.search, baseUrl);
+  if (resolved === undefined) throw new TypeError(`endpoints.${route} must be a URL`);
+  const url = endpointUrl(resolved, SCHEMES);
   return new URL(url.href.replace(/^ws/, 'http'));
 }

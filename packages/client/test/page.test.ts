@@ -96,7 +96,8 @@ describe('over WebSocket', () => {
     vi.stubGlobal('location', new URL('https://app.test')).stubGlobal('fetch', probe);
     const clock = fakeClock();
     class Unanswered {
-      close = vi.fn();
+      onclose?: (event: object) => void;
+      close = () => this.onclose?.({});
     }
     await using client = connect('/aep', { webSocket: Unanswered as never });
     const { items } = collect(client.subscribe());

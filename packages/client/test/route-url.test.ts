@@ -24,7 +24,7 @@ it.each(['h:8787', '/events', 'http://me:secret@h'])('%s is rejected as a base U
 });
 
 it('a path is resolved against the page, and refused anywhere else', () => {
-  expect(() => routeUrl('/api/aep', 'stream')).toThrow(TypeError);
+  expect(() => routeUrl('/api/aep', 'stream')).toThrow(/only works in a page/);
   vi.stubGlobal('location', new URL('https://app.test/runs/7?tab=1'));
   onTestFinished(() => void vi.unstubAllGlobals());
   expect(routeUrl('/api/aep', 'stream').href).toBe('https://app.test/api/aep/stream');

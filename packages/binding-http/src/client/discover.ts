@@ -13,6 +13,7 @@ import {
 } from '@aepkit/utils';
 import {
   parseRetryAfter,
+  parseUrl,
   requestHeaders,
   type RequestOptions,
   requestUrl,
@@ -135,7 +136,7 @@ function resolveEndpoints(endpoints: JsonObject, url: string): Endpoints {
   function resolve(name: keyof Endpoints, schemes: RegExp): string | undefined {
     const reference = own(endpoints, name);
     if (reference === undefined || reference === null) return undefined;
-    if (typeof reference !== 'string' || !URL.canParse(reference, url)) {
+    if (typeof reference !== 'string' || parseUrl(reference, url) === undefined) {
       throw invalidDocument(`endpoints.${name} must be a URL reference`);
     }
     const isFromRoot = reference.startsWith('/') && !reference.startsWith('//');
@@ -160,7 +161,7 @@ function resolveEndpoints(endpoints: JsonObject, url: string): Endpoints {
  */
 function proxyRoot({ events }: JsonObject, url: string): string | undefined {
   // A custom `fetch` may accept a URL that isn't absolute.
-  if (events !== '/events' || !URL.canParse(url)) return undefined;
+  if (events !== '/events' || parseUrl(url) === undefined) return undefined;
   const { protocol, host, pathname } = new URL(url);
   if (pathname === events || !pathname.endsWith(events)) return undefined;
   // Include the origin, because a bare prefix that starts with `//` would name another host.
