@@ -84,8 +84,10 @@ app.use((error, request, response, _next) => {
 /** Another site mustn't post with a user's cookie, or frame the page to steal a click on Allow. */
 function refuseOtherSites({ method, headers }, response, next) {
   response.set('content-security-policy', "script-src 'self'; frame-ancestors 'none'");
-  const site = headers['sec-fetch-site'] ?? 'same-origin';
-  if (method === 'GET' || site === 'same-origin') next();
+  // Browsers leave out `Sec-Fetch-Site` over plain HTTP, and programs send neither header.
+  const { origin, host, 'sec-fetch-site': site } = headers;
+  const isOwn = site ? site === 'same-origin' : !origin || URL.parse(origin)?.host === host;
+  if (method === 'GET' || isOwn) next();
   else response.sendStatus(403);
 }
 

@@ -106,12 +106,24 @@ async function openChat(model: ai.LanguageModel) {
   });
   const chat = new (class extends ai.AbstractChat<ai.UIMessage> {})({ id: 'c7', state, transport });
   const shows = (words: string) => JSON.stringify(chat.messages).includes(words);
-  return { page, chat, shows, spy };
+  return { page, chat, shows, spy, route: routes[0]! };
 }
 
 const refund = [text('One moment'), call('refund', { order: 7 })];
 /** The route adds this to the history, where it takes the place of one of the model's responses. */
 const PLACEHOLDER = [text('(interrupted)')];
+
+it("the route refuses whatever a page on another origin can post with the user's cookies", async () => {
+  const model = mockModel([text('Done')]);
+  const { route } = await openChat(model);
+  const messages = [{ id: 'm', role: 'user', parts: [{ type: 'text', text: 'Hi' }] }];
+  for (const type of ['', 'text/plain; application/json', 'multipart/form-data']) {
+    const body = new Blob([JSON.stringify({ id: 'c7', messages })], { type });
+    const request = new Request('http://127.0.0.1/api/chat', { method: 'POST', body });
+    expect((await route(request)).status).toBe(415);
+  }
+  expect(model.doStreamCalls).toEqual([]);
+});
 
 it('text streams to the chat while another tab allows its refund', async () => {
   const { page, chat, shows, spy } = await openChat(mockModel(refund, [text('Refunded')]));

@@ -264,13 +264,36 @@ it('the errors of a tool, a model or a route never reach the customer', async ()
   expect(await read('/chat')).toBe('Internal Server Error');
 });
 
-it('the routes refuse visitors, other sites, bad input and floods', async () => {
+it('every route that changes something refuses other origins, and takes its own page', async () => {
+  const app = await startApp();
+  const kim = as('kim', app);
+  const others = [
+    { 'sec-fetch-site': 'same-site' },
+    { origin: 'http://127.0.0.1:1' },
+    { origin: 'null' },
+  ];
+  const routes = [
+    'POST /chat',
+    'DELETE /chat',
+    `POST /refunds/${crypto.randomUUID()}`,
+    'POST /login/ada',
+  ];
+  const body = { text: 'Hello', answer: 'withdraw' };
+  for (const [method, path] of routes.map((route) => route.split(' '))) {
+    for (const headers of others) expect(await kim.status(method, path, body, headers)).toBe(403);
+  }
+  expect(await kim.statuses()).toEqual([]);
+  for (const headers of [{ 'sec-fetch-site': 'same-origin' }, { origin: app.origin }]) {
+    expect(await kim.status('POST', '/chat', body, headers)).toBe(202);
+  }
+});
+
+it('the routes refuse visitors, bad input and floods', async () => {
   const app = await startApp();
   const kim = as('kim', app);
   const post = (headers) => kim.status('POST', '/chat', { text: 'Hello' }, headers);
   expect(await as('nobody', app).send('Hello')).toBe(401);
   expect(await kim.status('GET', '/refunds')).toBe(403);
-  expect(await post({ 'sec-fetch-site': 'same-site' })).toBe(403);
   expect(await post({ 'content-type': 'text/plain' })).toBe(400);
   for (const text of [' ', 'a\0', 'x'.repeat(4001), [{ role: 'system' }]]) {
     expect(await kim.send(text)).toBe(400);
