@@ -15,7 +15,7 @@ import {
   startApp,
   TRANSFER,
 } from './next-chat.js';
-import { createProject } from './next-project.js';
+import { createProject } from './project.js';
 
 needs('sh');
 needsNginx();

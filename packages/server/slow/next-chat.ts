@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { reservePort, startNginx, startReceiver, tempDir } from '@aepkit/testkit';
 import { onTestFinished } from 'vitest';
 
-import { type createProject, ROOT, VERSIONS } from './next-project.js';
+import { type createProject, ROOT, VERSIONS } from './project.js';
 
 const GUIDE = readFileSync(join(ROOT, 'docs/kit/nextjs.md'), 'utf8');
 const blocks = (language: string) =>

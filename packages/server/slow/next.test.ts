@@ -7,7 +7,7 @@ import { hasChromium, launchBrowser, NO_CHROMIUM } from '@aepkit/testkit/browser
 import { needs } from '@aepkit/testkit/system';
 import { expect, it, onTestFinished } from 'vitest';
 
-import { createProject, ROOT, VERSIONS } from './next-project.js';
+import { createProject, ROOT, VERSIONS } from './project.js';
 
 const PAGE = readFileSync(join(ROOT, 'docs/kit/recipes.md'), 'utf8');
 const recipe = (heading: string) =>

@@ -31,9 +31,9 @@ const RUN_ELSEWHERE = {
   // packages/monitor: adapters and agents
   'docs/contributing/adapters.md': 1,
   'packages/monitor/agents/README.md': 3,
-  // packages/server: frameworks, recipes-browser and next. Here: recipes
+  // packages/server: frameworks, recipes-browser, next and components. Here: recipes
   'docs/kit/nextjs.md': 7,
-  'docs/kit/recipes.md': 5,
+  'docs/kit/recipes.md': 10,
   'packages/binding-http/README.md': 3,
   'packages/binding-sse/README.md': 5,
   'packages/binding-ws/README.md': 3,

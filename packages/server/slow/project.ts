@@ -1,4 +1,4 @@
-// Next.js is large, so only these tests install it, in a project outside the workspace.
+// Frameworks are large, so only these tests install them, in a project outside the workspace.
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 
