@@ -1,0 +1,3 @@
+import { testTabLife } from '../test/tab-life.js';
+
+testTabLife({ slow: true });

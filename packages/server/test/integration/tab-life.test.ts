@@ -1,0 +1,3 @@
+import { testTabLife } from '../tab-life.js';
+
+testTabLife({ slow: false });
