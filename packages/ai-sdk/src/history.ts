@@ -1,14 +1,22 @@
-import type { AssistantContent, AssistantModelMessage, ModelMessage } from 'ai';
+import type { AssistantContent, AssistantModelMessage, ModelMessage, UserModelMessage } from 'ai';
 
 type Parts = Exclude<AssistantContent, string>;
+
+/** A longer message may be the reason that its turn failed. */
+const MAX_SHORT_LENGTH = 2000;
+/** So may a short one, but an outage is more likely, and often outlasts a retry or two. */
+const MAX_RETRIES = 3;
 
 /**
  * Returns a history that a model accepts after a turn was refused, stopped or failed, even if it
  * insists that the user and the assistant take turns. Your messages aren't modified.
  *
- * - A user's message that got neither text nor a call is left out, unless it's the last. If it was
- *   too long, it would get every later request refused too. Of several in a row, only the last
- *   stays, so add any messages with context afterward.
+ * - A user's message that got neither text nor a call is followed by "(interrupted)", so that a
+ *   question survives an outage or an early stop.
+ * - It's left out instead if it could get every later request refused: if it has an attachment or
+ *   over 2,000 characters, or once the next three messages have gone unanswered too.
+ * - The user's last message always stays. Add any messages with context afterward, or they'd count
+ *   as unanswered.
  * - Calls and their results always stay. If the user spoke next, "(interrupted)" goes in between.
  * - Consecutive messages from the assistant are joined.
  *
@@ -20,18 +28,27 @@ type Parts = Exclude<AssistantContent, string>;
  * ```
  */
 export function pruneUnanswered(messages: readonly ModelMessage[]): ModelMessage[] {
-  const history: ModelMessage[] = [];
-  for (const message of joinAnswers(messages)) {
-    if (message.role === 'assistant' && isBlank(message)) continue;
-    if (message.role === 'user') {
-      const index = history.findLastIndex(({ role }) => role !== 'system');
-      const previous = history[index]?.role;
-      if (previous === 'user') history.splice(index, 1);
-      if (previous === 'tool') history.push({ role: 'assistant', content: '(interrupted)' });
-    }
-    history.push(message);
+  const newestFirst: ModelMessage[] = [];
+  // How many messages the user sent after this one, before the next answer.
+  let retries = 0;
+  for (const message of joinAnswers(messages).reverse()) {
+    const { role } = message;
+    if (role === 'assistant' && isBlank(message)) continue;
+    const isInterrupted = retries > 0 && (role === 'user' || role === 'tool');
+    const isLeftOut = role === 'user' && retries > (isShort(message) ? MAX_RETRIES : 0);
+    if (role !== 'system') retries = role === 'user' ? retries + 1 : 0;
+    if (isLeftOut) continue;
+    if (isInterrupted) newestFirst.push({ role: 'assistant', content: '(interrupted)' });
+    newestFirst.push(message);
   }
-  return history;
+  return newestFirst.reverse();
+}
+
+/** An attachment is never short, since even a URL can stand for a file of any size or type. */
+function isShort({ content }: UserModelMessage): boolean {
+  if (typeof content === 'string') return content.length <= MAX_SHORT_LENGTH;
+  const lengths = content.map((part) => (part.type === 'text' ? part.text.length : Infinity));
+  return lengths.reduce((sum, length) => sum + length, 0) <= MAX_SHORT_LENGTH;
 }
 
 function joinAnswers(messages: readonly ModelMessage[]): ModelMessage[] {

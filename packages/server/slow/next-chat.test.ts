@@ -21,7 +21,8 @@ needs('sh');
 needsNginx();
 skipUnless(hasChromium, NO_CHROMIUM);
 
-const CUT_SHORT = ['assistant: tool-call', 'tool: Outcome unknown.', 'assistant: (interrupted)'];
+const PLACEHOLDER = 'assistant: (interrupted)';
+const CUT_SHORT = ['assistant: tool-call', 'tool: Outcome unknown.', PLACEHOLDER];
 
 let project: Project;
 let browser: Awaited<ReturnType<typeof launchBrowser>>;
@@ -140,20 +141,20 @@ it('Stop in the other tab keeps the answer, even for a tab that loads before it 
 });
 
 it.each([
-  ['a refused message', 'Too long. '.repeat(300)],
-  ['a turn with only reasoning', 'Overthink'],
-])('the chat reports %s, and carries on without it', async (_, text) => {
+  ['a refused message', 'Too long. '.repeat(300), []],
+  ['a turn with only reasoning', 'Overthink', ['user: Overthink', PLACEHOLDER]],
+])('the chat reports %s, and carries on', async (_, text, kept) => {
   const { sender, other, answer, carryOn } = await startChat();
   answer.end('Hello');
   await sender.send(text);
   for (const tab of [sender, other]) await expect.poll(tab.errors).toHaveLength(1);
-  expect(await carryOn()).toEqual(['user: Hi', 'assistant: Hello']);
+  expect(await carryOn()).toEqual(['user: Hi', 'assistant: Hello', ...kept]);
 });
 
 it('the chat carries on after Stop before the first word', async () => {
   const { other, carryOn } = await startChat();
   await other.button('Stop').click();
-  expect(await carryOn()).toEqual([]);
+  expect(await carryOn()).toEqual(['user: Hi', PLACEHOLDER]);
 });
 
 it('the chat carries on after Stop while a call waits for approval', async () => {
@@ -374,7 +375,7 @@ it('the open tabs carry on after a crash in the middle of an answer', async () =
   await bothShow('Hi', 'One');
   await server.stop('SIGKILL');
   await startServer();
-  expect(await carryOn()).toEqual([]);
+  expect(await carryOn()).toEqual(['user: Hi', PLACEHOLDER]);
 });
 
 it("the page and the server report an error behind an nginx without the guide's lines", async () => {

@@ -31,7 +31,7 @@ const PUPPETS = {
     const { doStream } = scriptedModel;
     scriptedModel.doStream = async ({ prompt, abortSignal: signal }) => {
       // The copied model plays the bad endings.
-      if (/Too long|Overthink/.test(JSON.stringify(prompt))) return doStream({ prompt });
+      if (/Too long|Overthink/.test(JSON.stringify(prompt.at(-1)))) return doStream({ prompt });
       await fetch(process.env.MODEL_URL, { method: 'POST', body: JSON.stringify(prompt) });
       const { body } = await fetch(process.env.MODEL_URL, { signal });
       const unwrap = new TransformStream({ transform: ({ value }, to) => to.enqueue(value) });

@@ -171,16 +171,28 @@ it('after a stop while an allowed tool is running, the chat carries on with that
   expect(lastPrompt(model)).toContain('Outcome unknown.');
 });
 
-it('after a refused message, the chat carries on without it', async () => {
+it('after a message that is too long, the chat carries on without it', async () => {
   const model = mockModel([text('Still here')]);
   vi.spyOn(model, 'doStream').mockRejectedValueOnce(new Error('the request exceeds the context'));
   for (const level of ['error', 'warn'] as const) vi.spyOn(console, level).mockReturnValue();
   const { chat, shows } = await openChat(model);
-  await chat.sendMessage({ text: 'Too long' });
+  await chat.sendMessage({ text: 'Too long. '.repeat(300) });
   expect(chat.status).toBe('error');
   await chat.sendMessage({ text: 'Hello?' });
   expect(shows('Still here')).toBe(true);
   expect(lastPrompt(model)).not.toContain('Too long');
+});
+
+it('after an outage, the model still gets the question', async () => {
+  const model = mockModel(PLACEHOLDER, [text('On its way')]);
+  vi.spyOn(model, 'doStream').mockRejectedValueOnce(new Error('the service is unavailable'));
+  for (const level of ['error', 'warn'] as const) vi.spyOn(console, level).mockReturnValue();
+  const { chat, shows } = await openChat(model);
+  await chat.sendMessage({ text: 'Where is order 4711?' });
+  expect(chat.status).toBe('error');
+  await chat.sendMessage({ text: 'Please try again' });
+  expect(shows('On its way')).toBe(true);
+  expect(lastPrompt(model)).toContain('4711');
 });
 
 it('an agent asks with the settings that prepareCall gives it, and keeps its own rules', async () => {
