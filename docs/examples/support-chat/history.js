@@ -31,32 +31,33 @@ export async function loadHistory({ id, customer, author, prompt }) {
   if (author === 'shop') return [{ role: 'user', content: 'Is there any news?' }];
   const earlier = await sql`SELECT author, prompt, reply, status FROM turns
     WHERE customer = ${customer} AND id < ${id} ORDER BY id DESC LIMIT ${HISTORY_TURNS - 1}`;
-  const messages = [...replay(earlier), { role: 'user', content: prompt }];
-  // Some providers insist that the user speaks first.
-  return pruneUnanswered(messages.slice(messages.findIndex(({ role }) => role === 'user')));
+  return pruneUnanswered([...replay(earlier), { role: 'user', content: prompt }]);
 }
 
 /**
- * A message that the model couldn't answer is left out, or it could fail every later turn too. So
- * are any unanswered ones just before it, which may be the real cause, as may a cut-off answer that
- * filled the context. Other stopped messages stay, since a customer often sends two in a row.
+ * A message that the model couldn't answer may fail every later turn too, so `pruneUnanswered`
+ * decides whether it stays. The same goes for any unanswered ones just before it, which may be the
+ * real cause, as may a cut-off answer that filled the context. Other stopped messages get a
+ * placeholder, and so stay at any length, since a customer often sends two in a row.
  */
 function replay(newestFirst) {
   const messages = [];
+  // News joins the last answer. After a refused message, it would pass for the answer to that.
+  const news = [];
   let isSuspect = false;
   for (const { author, prompt: content, reply, status } of newestFirst) {
     const isKept = ({ role }) => role === 'tool' || !isSuspect || status !== 'cut';
     const answer = JSON.parse(reply).filter(isKept).flatMap(toMessages);
     if (author === 'shop') {
-      messages.unshift({ role: 'assistant', content }, ...answer);
-    } else if (answer.length > 0) {
-      isSuspect = false;
-      messages.unshift({ role: 'user', content }, ...answer);
-    } else {
-      isSuspect ||= status === 'failed' || status === 'cut';
-      if (!isSuspect) messages.unshift({ role: 'user', content }, NO_ANSWER);
+      news.unshift({ role: 'assistant', content }, ...answer);
+      continue;
     }
+    isSuspect = answer.length === 0 && (isSuspect || status === 'failed' || status === 'cut');
+    if (answer.length === 0) answer.push(NO_ANSWER);
+    if (!isSuspect) messages.unshift(...answer, ...news.splice(0));
+    messages.unshift({ role: 'user', content });
   }
+  // Any older news is dropped, because some providers insist that the user speaks first.
   return messages;
 }
 

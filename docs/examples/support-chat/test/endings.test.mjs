@@ -56,10 +56,21 @@ async function sendUnanswered(text) {
   await expect.poll(() => doStream).toHaveBeenCalled();
 }
 
+/** The provider fails every request whose prompt matches, until the returned spy is restored. */
+function refuse(pattern) {
+  const { doStream } = model;
+  return vi.spyOn(model, 'doStream').mockImplementation(async (options) => {
+    if (pattern.test(JSON.stringify(options.prompt))) throw new Error('Refused');
+    return await doStream(options);
+  });
+}
+
+const unanswered = (...texts) => texts.flatMap((text) => [`user: ${text}`, PLACEHOLDER]);
+
 it.each([
   ['a refused request', 'failed', TOO_LONG, []],
   ['the token limit', 'cut', 'Run out', ['user: Run out', GREETING]],
-  ['only reasoning', 'cut', 'Overthink', []],
+  ['only reasoning', 'cut', 'Overthink', ['user: Overthink', PLACEHOLDER]],
   ['a broken stream', 'failed', 'Hang up', ['user: Hang up', GREETING]],
 ])('after %s, the turn is stored as %s, and the next one works', async (_, status, text, kept) => {
   expect(await say(text)).toBe(status);
@@ -94,10 +105,38 @@ it('a message that was stopped before the first word stays, with a placeholder',
   expect(await carryOn()).toEqual(['user: My teapot leaks', PLACEHOLDER, 'user: Hi', GREETING]);
 });
 
+it('a question survives an outage of three turns', async () => {
+  const texts = ['Where is my teapot?', 'Please try again', 'Again'];
+  const outage = refuse(/./);
+  for (const text of texts) expect(await say(text)).toBe('failed');
+  outage.mockRestore();
+  expect(await carryOn()).toEqual(unanswered(...texts));
+});
+
+it('a short message that is always refused fails only three more turns', async () => {
+  refuse(/Forbidden/);
+  for (const text of ['Forbidden', 'A', 'B', 'C']) expect(await say(text)).toBe('failed');
+  expect(await carryOn()).toEqual(unanswered('A', 'B', 'C'));
+  expect(await carryOn()).toEqual([...unanswered('A', 'B', 'C'), 'user: Hello', GREETING]);
+});
+
+it('stopped messages stay, however long and however many they are', async () => {
+  const texts = [TOO_LONG, 'A', 'B', 'C', 'D'];
+  const silence = () => Promise.resolve({ stream: new ReadableStream() });
+  const doStream = vi.spyOn(model, 'doStream').mockImplementation(silence);
+  for (const [index, text] of texts.entries()) {
+    await startTurn('kim', 'customer', text);
+    await expect.poll(() => doStream, { interval: 5 }).toHaveBeenCalledTimes(index + 1);
+  }
+  const { prompt } = doStream.mock.lastCall[0];
+  const said = prompt.filter(({ role }) => role === 'user').map(({ content }) => content[0].text);
+  expect(said).toEqual(texts);
+});
+
 it('a long message that was stopped before its refusal fails only one more turn', async () => {
   await sendUnanswered(TOO_LONG);
   expect(await say('Hi')).toBe('failed');
-  expect(await carryOn()).toEqual([]);
+  expect(await carryOn()).toEqual(['user: Hi', PLACEHOLDER]);
 });
 
 it("the shop's news joins the last answer, and doesn't bring back a refused message", async () => {
@@ -105,6 +144,25 @@ it("the shop's news joins the last answer, and doesn't bring back a refused mess
   await say(TOO_LONG);
   await say('It was approved.', 'shop');
   expect(await carryOn()).toEqual(['user: Hi', expect.stringMatching(/Thanks.*approved.*Good/s)]);
+});
+
+it("the shop's news neither drops a question nor keeps a refused one for good", async () => {
+  refuse(/Forbidden/);
+  await say('Hi');
+  for (const text of ['Forbidden', 'A']) await say(text);
+  await say('It was approved.', 'shop');
+  for (const text of ['B', 'C']) await say(text);
+  expect(await carryOn()).toEqual([
+    'user: Hi',
+    expect.stringMatching(/Thanks.*approved.*Good/s),
+    ...unanswered('A', 'B', 'C'),
+  ]);
+});
+
+it("the history never starts with the shop's news", async () => {
+  await say(TOO_LONG);
+  await say('It was approved.', 'shop');
+  expect(await carryOn()).toEqual([]);
 });
 
 it('a cut-off answer is left out once the next request is refused, but not its calls', async () => {
@@ -115,6 +173,8 @@ it('a cut-off answer is left out once the next request is refused, but not its c
     'user: Refund order 1042, and run out',
     'assistant: requestRefund',
     expect.stringMatching(/^tool: A manager/),
+    PLACEHOLDER,
+    'user: Run out',
     PLACEHOLDER,
   ]);
 });
