@@ -142,10 +142,10 @@ it('emitters that share a spool each claim their own runs, whichever drains it',
   }
   const [first, second] = workers.map(({ session }) => session.name);
   expect(workers[0]!.send.mock.calls).toMatchObject([
-    [[{ event: { session: first } }, { event: { session: second } }], { isForeign: true }],
+    [[{ event: { session: first } }, { event: { session: second } }], { avoidClaims: true }],
     [
       [{ event: { session: first, type: CLAIM } }],
-      expect.not.objectContaining({ isForeign: true }),
+      expect.not.objectContaining({ avoidClaims: true }),
     ],
   ]);
   expect(workers[1]!.inner.events).toMatchObject([{ event: { session: second, type: CLAIM } }]);

@@ -172,7 +172,7 @@ it("aep.transport stores another process's spooled Events without claiming them"
   const { aep, client, startAgent, find } = await start({ token });
   const own = aep.transport.fork();
   await startAgent({ transport: { attach: own.attach.bind(own), send: own.send.bind(own) } });
-  await own.send([buildWire({ session: 'dead', type: 'session.started' })], { isForeign: true });
+  await own.send([buildWire({ session: 'dead', type: 'session.started' })], { avoidClaims: true });
   await find('dead', 'session.started');
   expect(await client.roster()).toEqual([]);
 });
