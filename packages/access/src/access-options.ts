@@ -97,7 +97,7 @@ const SWITCH: Rule = [(value) => typeof value === 'boolean', 'true or false'];
 const TEXT: Rule = [(value) => typeof value === 'string', 'a string'];
 
 /** Options without a rule are validated where they're parsed. */
-const OPTIONS: Readonly<Record<keyof AccessOptions, Rule | undefined>> = {
+export const ACCESS_OPTIONS: Readonly<Record<keyof AccessOptions, Rule | undefined>> = {
   host: undefined,
   port: undefined,
   token: undefined,
@@ -127,11 +127,11 @@ export function checkOptions(options: AccessOptions): CheckedOptions {
   checkOptionNames(
     'access control',
     options,
-    OPTIONS,
+    ACCESS_OPTIONS,
     (message) => new AccessConfigError('invalid-option', message),
   );
   for (const [name, value] of Object.entries(options)) {
-    const rule = OPTIONS[name as keyof AccessOptions];
+    const rule = ACCESS_OPTIONS[name as keyof AccessOptions];
     if (value !== undefined && rule?.[0](value) === false) {
       throw new AccessConfigError('invalid-option', `${name} must be ${rule[1]}`);
     }

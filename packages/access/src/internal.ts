@@ -1,3 +1,4 @@
+export { ACCESS_OPTIONS } from './access-options.js';
 export { proofNeeded } from './errors.js';
 export { isLoopbackHost } from './host.js';
 export type { CallerId } from './principal.js';

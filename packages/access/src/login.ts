@@ -2,10 +2,17 @@ import type { IncomingMessage } from 'node:http';
 
 import type { RequestInfo } from '@aepkit/binding';
 import { reportFailure } from '@aepkit/binding/internal';
-import { backgroundTimers, BoundedMap, within } from '@aepkit/utils';
+import {
+  backgroundTimers,
+  BoundedMap,
+  checkOptionNames,
+  type OptionNames,
+  within,
+} from '@aepkit/utils';
 
 import type { AdmitOptions } from './access.js';
 import {
+  ACCESS_OPTIONS,
   type AccessOptions,
   checkOptions,
   resolveAccess,
@@ -32,16 +39,10 @@ export type Login = (
   incoming: IncomingMessage | undefined,
 ) => MaybeUser | Promise<MaybeUser>;
 
-const SHARED_OPTIONS = [
-  'host',
-  'tls',
-  'tlsTerminatedByProxy',
-  'publicUrls',
-  'allowedOrigins',
-] as const;
+type SharedOption = 'host' | 'tls' | 'tlsTerminatedByProxy' | 'publicUrls' | 'allowedOrigins';
 
 /** Any other option is an error, including those for tokens. */
-export interface LoginAccessOptions extends Pick<AccessOptions, (typeof SHARED_OPTIONS)[number]> {
+export interface LoginAccessOptions extends Pick<AccessOptions, SharedOption> {
   readonly login: Login;
   /**
    * Called when `login` fails, at most once a second, since anyone might be able to make it fail.
@@ -49,6 +50,16 @@ export interface LoginAccessOptions extends Pick<AccessOptions, (typeof SHARED_O
    */
   readonly onError?: ((error: unknown) => void) | undefined;
 }
+
+const OPTIONS: OptionNames<LoginAccessOptions> = {
+  login: true,
+  onError: true,
+  host: true,
+  tls: true,
+  tlsTerminatedByProxy: true,
+  publicUrls: true,
+  allowedOrigins: true,
+};
 
 const TIMEOUT_MS = 10_000;
 const REPORT_INTERVAL_MS = 1000;
@@ -85,18 +96,16 @@ export class LoginAccess {
   readonly #beganAfter = new WeakMap<Principal, number>();
 
   constructor({ login, onError, ...options }: LoginAccessOptions) {
-    if (typeof login !== 'function') {
-      throw new AccessConfigError('invalid-option', 'login must be a function');
+    const invalid = (message: string) => new AccessConfigError('invalid-option', message);
+    if (typeof login !== 'function') throw invalid('login must be a function');
+    const other = Object.keys(options).find((name) => !Object.hasOwn(OPTIONS, name));
+    if (other !== undefined && Object.hasOwn(ACCESS_OPTIONS, other)) {
+      throw invalid(`${other} can't be combined with login, which alone decides who gets in`);
     }
-    const checked = checkOptions(options);
-    const conflict = Object.keys(options).find((name) => !SHARED_OPTIONS.some((n) => n === name));
-    if (conflict !== undefined) {
-      const message = `${conflict} can't be combined with login, which alone decides who gets in`;
-      throw new AccessConfigError('invalid-option', message);
-    }
+    checkOptionNames('LoginAccess', options, OPTIONS, invalid);
     this.#login = login;
     this.#onError = onError;
-    this.#settings = resolveAccess(checked, { hasLogin: true });
+    this.#settings = resolveAccess(checkOptions(options), { hasLogin: true });
   }
 
   /**

@@ -88,6 +88,13 @@ it('a login sees a token in the URL only where the route allows one', async () =
   ]);
 });
 
+it('a misspelled option gets the list of those that work with a login', () => {
+  expect(() => setUp(undefined, { onErorr() {} } as object)).toThrow(
+    'unknown option "onErorr": LoginAccess takes login, onError, host, tls,',
+  );
+  expect(() => setUp(undefined, { queryTokens: true } as object)).toThrow("can't be combined");
+});
+
 it('a login gets the token of a transport without headers, and never admits a peer', async () => {
   const { access, login } = setUp();
   await access.authenticate(connectionInfo({ token: 't', remoteAddress: '::1', encrypted: false }));

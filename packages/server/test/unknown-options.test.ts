@@ -66,6 +66,15 @@ it.each<[string, string, (options: object) => unknown]>([
   );
 });
 
+it('for a misspelled option, createServer lists its own and those about access', () => {
+  const create = () => createServer({ onEvents() {} } as object);
+  expect(create).toThrow(expect.objectContaining({ code: 'invalid-option' }));
+  for (const name of ['onEvent', 'login', 'events', 'maxEventBytes', 'tokens']) {
+    expect(create).toThrow(` ${name},`);
+  }
+  expect(create).not.toThrow(/port|ownerToken/i);
+});
+
 it("an open socket's subscribe refuses an unknown option", async () => {
   await using aep = createServer();
   await using peer = await openSocket(new WebSocket(`${await aep.listen(0)}/socket`), HELLO);
