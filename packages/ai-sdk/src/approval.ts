@@ -192,6 +192,6 @@ export function validateApproval(options: ApprovalOptions, tools: ToolSet | unde
 function assertTool(option: string, name: string, tools: ToolSet): void {
   if (Object.hasOwn(tools, name)) return;
   throw new TypeError(
-    `${option} names "${name}", but the tools are: ${Object.keys(tools).join(', ')}`,
+    `${option} names "${name}", but the tools are: ${Object.keys(tools).join(', ')}. If the tools vary, pass a function`,
   );
 }

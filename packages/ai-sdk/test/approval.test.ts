@@ -157,7 +157,7 @@ describe.each(FUNCTIONS)('%s', (_, generate) => {
       [
         'is misspelled',
         { refunds: 'denied' },
-        'toolApproval names "refunds", but the tools are: refund',
+        'toolApproval names "refunds", but the tools are: refund. If the tools vary, pass a function',
       ],
       ['is in a Map', new Map([['refund', 'denied']]), 'an object with a rule for each tool'],
     ])('never runs if its rule %s', async (_, rules, message) => {
@@ -183,6 +183,17 @@ describe.each(FUNCTIONS)('%s', (_, generate) => {
       await start({ ...settings, ...observe({ session, ask: [] }), toolApproval: {} as never });
       expect(spy).not.toHaveBeenCalled();
     });
+  });
+
+  it('a function may have a rule for a tool that this turn lacks', async () => {
+    const { session } = await openSession();
+    const { spy, settings } = refunding();
+    const observed = observe({
+      session,
+      toolApproval: ({ toolCall }) => (toolCall.toolName === 'erase' ? 'denied' : 'approved'),
+    });
+    await generate({ ...settings, ...observed });
+    expect(spy).toHaveBeenCalledOnce();
   });
 
   it('a call is denied, with a warning, if its session has ended', async () => {

@@ -19,11 +19,12 @@ import { call, lastPrompt, mockModel, refunding, text, typingModel, until } from
 const token = 'a-token-for-these-tests-only';
 const [route = '', streaming = '', chatPage = ''] = await readExamples('README.md');
 const [agent = ''] = await readExamples('docs/reference.md');
+const [sharedAgent = '', , rules = ''] = await readExamples('README.md', 'Ask before a tool runs');
 
-/** Returns the examples of a page, from its section on web servers onward. */
-async function readExamples(page: string): Promise<string[]> {
+/** Returns the examples of a page, from a section onward. */
+async function readExamples(page: string, heading = 'In a web server'): Promise<string[]> {
   const text = await readFile(new URL(`../../${page}`, import.meta.url), 'utf8');
-  const section = text.slice(text.indexOf('## In a web server'));
+  const section = text.slice(text.indexOf(`## ${heading}`));
   return section.match(/(?<=^```js\n)[^]*?(?=^```$)/gm) ?? [];
 }
 
@@ -195,12 +196,36 @@ it('after an outage, the model still gets the question', async () => {
   expect(lastPrompt(model)).toContain('4711');
 });
 
+/** Returns the tools that the examples share, and a model that wants to refund these amounts. */
+async function refundingEach(...amounts: number[]) {
+  const scope = { openai: () => undefined, tool: ai.tool, z };
+  const tools = await evaluate<ai.ToolSet>(sharedAgent, scope, 'tools');
+  const spy = vi.spyOn(tools.refund!, 'execute');
+  const calls = amounts.map((amount) =>
+    call('refund', { order: 7, amount }, { toolCallId: `id-${amount}` }),
+  );
+  const refunded = () => spy.mock.calls.map(([input]) => input.amount);
+  return { tools, model: mockModel(calls, [text('Done')]), refunded };
+}
+
+it("the README's approval rules deny, approve and ask about the README's tools", async () => {
+  const page = await openPage();
+  const { tools, model, refunded } = await refundingEach(900, 10, 30);
+  const { toolApproval } = await evaluate<{ toolApproval: never }>(
+    `const options = ${rules}`,
+    { observe: (options: object) => options },
+    'options',
+  );
+  const emitter = page.createLocalEmitter({ agent: 'support', ceiling: 'redacted' });
+  const observed = observe({ emitter, toolApproval });
+  const turn = ai.generateText({ model, tools, prompt: 'Refund me', ...observed });
+  await Promise.all([turn, page.find('attention.requested').then(page.allow)]);
+  expect(refunded()).toEqual([10, 30]);
+});
+
 it('an agent asks with the settings that prepareCall gives it, and keeps its own rules', async () => {
   const page = await openPage();
-  const { spy, settings } = refunding();
-  const tools = { ...settings.tools, deleteAccount: settings.tools.refund };
-  const calls = ['deleteAccount', 'refund'].map((name) => call(name, { order: 7 }));
-  const model = mockModel(calls, [text('Done')]);
+  const { tools, model, refunded } = await refundingEach(900, 10);
   const scope = {
     ...{ ToolLoopAgent: ai.ToolLoopAgent, observe, model, tools },
     emitter: page.createLocalEmitter({ agent: 'support' }),
@@ -210,7 +235,7 @@ it('an agent asks with the settings that prepareCall gives it, and keeps its own
   };
   const answer = evaluate<string>(agent, scope, 'result.text');
   await page.allow(await page.find('attention.requested'));
-  expect([await answer, spy.mock.calls.length]).toEqual(['Done', 1]);
+  expect([await answer, refunded()]).toEqual(['Done', [10]]);
 });
 
 /** Starts the README's streaming route, and opens its page in as many tabs as a test wants. */
