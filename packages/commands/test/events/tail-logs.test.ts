@@ -25,6 +25,18 @@ const shown = (event: WireEvent | undefined): RegExp =>
   new RegExp(`"id":"${event?.event.id ?? ''}"`);
 
 describe('aep tail FILE', () => {
+  it('tail -f follows a log, as it does by default', async () => {
+    await using home = await tempDir();
+    const log = home.file('s.jsonl');
+    const events = buildSession(3);
+    writeFileSync(log, text(events.slice(0, 2)));
+    const tail = aepIn(home.path).start(['tail', '-f', log, '--json']);
+    await tail.output(shown(events[1]));
+    appendFileSync(log, text(events.slice(2)));
+    await tail.output(shown(events[2]));
+    expect((await tail.stop('SIGINT')).code).toBe(0);
+  });
+
   it('tail --state follows a log that is created later, through rotation and truncation, and the next run continues after this one [B-014]', async () => {
     await using home = await tempDir();
     const aep = aepIn(home.path);
