@@ -1,3 +1,5 @@
+import { once } from 'node:events';
+
 import { severityOf } from '@aepkit/envelope';
 import { tick } from '@aepkit/testkit';
 import { afterEach, describe, expect, it, vi } from 'vitest';
@@ -43,6 +45,22 @@ describe('sessions', () => {
     const session = await emitter.session();
     session.release();
     expect((await emitter.session()).name).not.toBe(session.name);
+  });
+
+  it('a turn that a shutdown cancels can still end its session, which only warns', async () => {
+    const onIssue = vi.fn();
+    const { emitter } = collect({ onIssue });
+    const session = await emitter.session();
+    const turn = session
+      .run('Help', ({ signal }) => once(signal, 'abort'))
+      .catch(() => undefined)
+      .then(() => session.end());
+    await emitter.close();
+    expect(await turn).toBeUndefined();
+    expect(onIssue.mock.calls).toMatchObject([
+      [{ error: { message: expect.stringContaining("wasn't reported") } }],
+    ]);
+    expect(thrownCode(() => session.emit('progress.status'))).toBe('closed');
   });
 
   it('a released session continues with a higher epoch [E-074, E-075]', async () => {
