@@ -23,20 +23,10 @@ const LOGIN = `export function findUser(cookie) {
   const id = /user=(\\w+)/.exec(cookie ?? '')?.[1];
   return id && { id };
 }`;
-/** Asks the user in the query, waits for Stop, and says what happened. */
+/** Answers the user in the query, and says how the turn ended. */
 const TURN = `async function turn(url) {
   const id = url.split('?')[1];
-  if (!id) return 'VERSION';
-  const { emitter } = await getAep();
-  const session = await emitter.session({ prefix: id });
-  let outcome = 'never allowed';
-  await session.run('Help', async ({ signal }) => {
-    await session.ask('Refund?');
-    await new Promise((resolve) => signal.addEventListener('abort', resolve));
-    outcome = 'allowed and stopped';
-  }).catch(() => undefined);
-  session.end();
-  return outcome;
+  return id ? answer({ id }, 'Help').catch((error) => error.name) : 'VERSION';
 }`;
 const VUE_APP = `<script setup>
   import { onMounted, ref } from 'vue';
@@ -59,6 +49,7 @@ const FRAMEWORKS: Record<string, Framework> = {
     files: {
       'vite.config.js': `import vue from '@vitejs/plugin-vue';
         import { getAep } from './aep.js';
+        import { answer } from './agent.js';
         ${TURN}
         const route = { name: 'route', async configureServer({ middlewares }) {
           await getAep();
@@ -73,6 +64,7 @@ const FRAMEWORKS: Record<string, Framework> = {
       'App.vue': VUE_APP,
       'Buttons.vue': block('Buttons.vue'),
       'aep.js': block('// aep.js'),
+      'agent.js': block('// agent.js'),
       'login.js': LOGIN,
     },
     dev: 'vite',
@@ -90,6 +82,7 @@ const FRAMEWORKS: Record<string, Framework> = {
       'src/app.html': '<head>%sveltekit.head%</head><body><div>%sveltekit.body%</div></body>',
       'src/hooks.server.js': block('hooks.server.js'),
       'src/lib/server/aep.js': block('// aep.js'),
+      'src/lib/server/agent.js': block('// agent.js'),
       'src/lib/server/login.js': `${LOGIN} // VERSION`,
       'src/routes/Buttons.svelte': block('Buttons.svelte'),
       'src/routes/+page.svelte': `<script>
@@ -99,7 +92,7 @@ const FRAMEWORKS: Record<string, Framework> = {
           onMount(() => void (window.showUser = (id) => (user = id)));
         </script>
         <h1>VERSION</h1>{#if user}{#key user}<Buttons />{/key}{/if}`,
-      'src/routes/turn/+server.js': `import { getAep } from '../../lib/server/aep.js';
+      'src/routes/turn/+server.js': `import { answer } from '../../lib/server/agent.js';
         ${TURN}
         export const GET = async ({ url }) => new Response(await turn(url.href));`,
     },
@@ -115,6 +108,7 @@ const FRAMEWORKS: Record<string, Framework> = {
       'app/Buttons.vue': block('Buttons.vue'),
       'server/plugins/aep.js': block('server/plugins/aep.js'),
       'server/utils/aep.js': block('// aep.js'),
+      'server/utils/agent.js': block('// agent.js'),
       'server/utils/login.js': LOGIN,
       'server/routes/turn.js': `${TURN}
         export default defineEventHandler(({ path }) => turn(path));`,
@@ -164,7 +158,7 @@ it.each(Object.entries(FRAMEWORKS))(
         await page.getByRole('button', { name }).click();
         await page.getByRole('button', { name }).waitFor({ state: 'detached' });
       }
-      expect(await outcome).toBe('allowed and stopped');
+      expect(await outcome).toBe('AbortError');
       expect(await page.getByRole('alert').allTextContents()).toEqual(['']);
     }
 

@@ -33,7 +33,7 @@ const RUN_ELSEWHERE = {
   'packages/monitor/agents/README.md': 3,
   // packages/server: frameworks, recipes-browser, next and components. Here: recipes
   'docs/kit/nextjs.md': 7,
-  'docs/kit/recipes.md': 10,
+  'docs/kit/recipes.md': 11,
   'packages/binding-http/README.md': 3,
   'packages/binding-sse/README.md': 5,
   'packages/binding-ws/README.md': 3,
