@@ -42,7 +42,7 @@ export type SocketClosedReason =
 /** What a WebSocket subscription's `items()` yields. */
 export type SocketItem = ResumeItem<SocketClosedReason>;
 
-/** The status of the connection that carries Events and commands. */
+/** The status of the connection that `send`, `command` and `roster` share. */
 export type SocketStatus =
   | { readonly type: 'open'; readonly endpoint: EndpointHello }
   | Closed<SocketClosedReason>

@@ -101,17 +101,24 @@ it('onRejected hears of a refused click', async () => {
 });
 
 it.each([
-  ['replaces a dead socket', false],
-  ['keeps a socket that answers', true],
-])('after a click, a subscription %s', async (_, isAlive) => {
+  ['in a page, replaces a dead socket', true, 'dead', true],
+  ['in a page, keeps a socket that answers', true, 'alive', false],
+  ['in a page, leaves a slow handshake alone', true, 'opening', false],
+  ["in a program, which may be busy, doesn't test its socket", false, 'dead', false],
+])('after a click, a subscription %s', async (_, isPage, state, isReplaced) => {
+  if (isPage) {
+    vi.stubGlobal('document', Object.assign(new EventTarget(), { visibilityState: 'visible' }));
+    onTestFinished(() => void vi.unstubAllGlobals());
+  }
   const page = await start();
   page.client.subscribe();
-  const watching = serve(page.socket(), cursor('c1'));
+  const watching = page.socket();
+  if (state !== 'opening') serve(watching, cursor('c1'));
   page.accept();
   expect(await page.outcome()).toBe('accepted');
-  if (isAlive) watching.say({ ...watching.frames('ping')[0], type: 'pong' });
+  if (state === 'alive') watching.say({ ...watching.frames('ping')[0], type: 'pong' });
   await page.clock.advance(3000);
-  expect(page.socket() === watching).toBe(isAlive);
+  expect(page.socket() !== watching).toBe(isReplaced);
 });
 
 it('a subscription that is backing off reconnects once an answer has gone through', async () => {
