@@ -43,7 +43,7 @@ export async function loadHistory({ id, customer, author, prompt }) {
 function replay(newestFirst) {
   const messages = [];
   // News joins the last answer. After a refused message, it would pass for the answer to that.
-  const news = [];
+  let news = [];
   let isSuspect = false;
   for (const { author, prompt: content, reply, status } of newestFirst) {
     const isKept = ({ role }) => role === 'tool' || !isSuspect || status !== 'cut';
@@ -53,8 +53,10 @@ function replay(newestFirst) {
       continue;
     }
     isSuspect = answer.length === 0 && (isSuspect || status === 'failed' || status === 'cut');
-    if (answer.length === 0) answer.push(NO_ANSWER);
-    if (!isSuspect) messages.unshift(...answer, ...news.splice(0));
+    if (!isSuspect) {
+      messages.unshift(...(answer.length > 0 ? answer : [NO_ANSWER]), ...news);
+      news = [];
+    }
     messages.unshift({ role: 'user', content });
   }
   // Any older news is dropped, because some providers insist that the user speaks first.
