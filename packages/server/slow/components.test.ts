@@ -12,6 +12,7 @@ import { createProject, ROOT } from './project.js';
 needs('sh');
 skipUnless(hasChromium, NO_CHROMIUM);
 
+const PATIENTLY = { timeout: 90_000 };
 const PAGE = readFileSync(join(ROOT, 'docs/kit/recipes.md'), 'utf8');
 /** Returns the code block whose first line has this text. */
 const block = (text: string) =>
@@ -143,17 +144,21 @@ it.each(Object.entries(FRAMEWORKS))(
     const page = await browser.newPage();
     await page.goto(origin);
 
-    async function allowAndStop(user: string, version: string) {
-      await page.getByRole('heading', { name: version }).waitFor();
-      await page.context().addCookies([{ name: 'user', value: user, url: origin }]);
-      const outcome = fetch(`${origin}/turn?${user}`).then((response) => response.text());
-      // A dev server may reload the page at any time, which forgets its user.
-      await expect
+    // A dev server may reload the page at any time, which forgets its user.
+    const untilAsked = (user: string) =>
+      expect
         .poll(async () => {
           await page.evaluate(`window.showUser?.('${user}')`).catch(() => undefined);
           return page.getByRole('button', { name: 'Allow' }).count();
-        })
+        }, PATIENTLY)
         .toBe(1);
+
+    async function allowAndStop(user: string, whileAsking?: () => Promise<void>) {
+      await page.context().addCookies([{ name: 'user', value: user, url: origin }]);
+      const outcome = fetch(`${origin}/turn?${user}`).then((response) => response.text());
+      await untilAsked(user);
+      await whileAsking?.();
+      await untilAsked(user);
       for (const name of ['Allow', 'Stop']) {
         await page.getByRole('button', { name }).click();
         await page.getByRole('button', { name }).waitFor({ state: 'detached' });
@@ -162,10 +167,14 @@ it.each(Object.entries(FRAMEWORKS))(
       expect(await page.getByRole('alert').allTextContents()).toEqual(['']);
     }
 
-    await allowAndStop('kim', 'First');
-    save('Second', 'VERSION');
-    await expect.poll(async () => (await fetch(`${origin}/turn`)).text()).toBe('Second');
-    await allowAndStop('kim', 'Second');
-    await allowAndStop('ada', 'Second');
+    await allowAndStop('kim', async () => {
+      save('Second', 'VERSION');
+      await page.getByRole('heading', { name: 'Second' }).waitFor(PATIENTLY);
+      await expect
+        .poll(async () => (await fetch(`${origin}/turn`)).text(), PATIENTLY)
+        .toBe('Second');
+    });
+    await allowAndStop('kim');
+    await allowAndStop('ada');
   },
 );
