@@ -1,15 +1,11 @@
-import type { AepEvent, WireEvent } from '@aepkit/envelope';
+import type { WireEvent } from '@aepkit/envelope';
+import { mayBeResent } from '@aepkit/envelope/internal';
 import { MAX_REQUESTS, REQUEST_ENDS, RUN_ENDS } from '@aepkit/taxonomy/internal';
 import { BoundedMap } from '@aepkit/utils';
 
 /** A program may start runs that it never ends. Beyond these limits, the oldest is forgotten. */
 const MAX_STARTS = 2 * MAX_REQUESTS;
 const MAX_JSON_LENGTH = 8_388_608;
-
-/** Whether an Event opens something that a person can answer or stop. */
-export function isStart({ type }: AepEvent): boolean {
-  return type === 'run.started' || type === 'attention.requested';
-}
 
 /** The Events that started one session's open runs and questions. */
 export class OpenStarts {
@@ -24,7 +20,7 @@ export class OpenStarts {
   /** Takes each Event as it's emitted, so an end counts even while it can't be delivered. */
   observe(wire: WireEvent): void {
     const { id, type, run, subject = '' } = wire.event;
-    if (isStart(wire.event)) {
+    if (mayBeResent(type)) {
       this.#starts.set(id, { wire, isAccepted: false }, wire.json.length);
     } else if (type === 'attention.answered' || REQUEST_ENDS.has(type)) {
       this.#starts.delete(subject);

@@ -55,6 +55,15 @@ export function isForeignEmitter(type: string): boolean {
 }
 
 /**
+ * Whether Events of this type open a run or a question. Our emitter resends those that are still
+ * open to a new log in memory, but nothing in between. So at the head of a session, they don't show
+ * that what came after them was kept.
+ */
+export function mayBeResent(type: string | undefined): boolean {
+  return type === 'run.started' || type === 'attention.requested';
+}
+
+/**
  * Whether an Event or a type is a command: one of the four core commands, or
  * `x.{vendor}.control.…` (AEP-0001 §5.2, AEP-0004 §2).
  */

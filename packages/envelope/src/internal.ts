@@ -9,6 +9,7 @@ export {
   isEventType,
   isForeignEmitter,
   isVendorType,
+  mayBeResent,
 } from './event-type.js';
 export { checkExtensions, CORE_ATTRIBUTES, isExtensionName } from './extensions.js';
 export { createIdFactory, idTimeMs } from './id.js';

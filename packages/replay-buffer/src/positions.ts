@@ -1,5 +1,5 @@
 import { type AepEvent, comparePositions, positionOf, type SeqPosition } from '@aepkit/envelope';
-import { isNextPosition } from '@aepkit/envelope/internal';
+import { isNextPosition, mayBeResent } from '@aepkit/envelope/internal';
 
 /** Whether no Event can precede this one: `session.started`, or position (0, 0) (AEP-0003 §5). */
 export function isSessionStart({ type }: AepEvent, { epoch, seq }: SeqPosition): boolean {
@@ -15,14 +15,6 @@ export function hasGapBefore(event: AepEvent, after: SeqPosition): boolean {
   const position = positionOf(event);
   if (position === undefined || isSessionStart(event, position)) return false;
   return comparePositions(position, after) > 0 && !isNextPosition(position, after);
-}
-
-/**
- * After a restart, an emitter resends the starts of its open runs and questions, but nothing in
- * between. So at the head of a session, these don't show that what came after them was kept.
- */
-export function mayBeResent(type: string | undefined): boolean {
-  return type === 'run.started' || type === 'attention.requested';
 }
 
 /**

@@ -1,10 +1,11 @@
 import { comparePositions, type SeqPosition } from '@aepkit/envelope';
+import { mayBeResent } from '@aepkit/envelope/internal';
 
 import type { Contents } from './contents.js';
 import type { Replayed, ReplayFrom, ReplayHint } from './contracts.js';
 import { ReplayEvictedError } from './errors.js';
 import { wantsSession } from './hint.js';
-import { isBelow, mayBeResent } from './positions.js';
+import { isBelow } from './positions.js';
 import type { SessionBuffer } from './session-buffer.js';
 import { lowestRun, SortedRun } from './sorted-run.js';
 import type { StoredEvent } from './stored-event.js';

@@ -5,11 +5,11 @@ import {
   sessionKey,
   type WireEvent,
 } from '@aepkit/envelope';
-import { compareStored, isNextPosition } from '@aepkit/envelope/internal';
+import { compareStored, isNextPosition, mayBeResent } from '@aepkit/envelope/internal';
 import type { BoundedMap } from '@aepkit/utils';
 
 import { FOREIGN_OVERHEAD_BYTES, nameBytes, SESSION_OVERHEAD_BYTES } from './memory.js';
-import { isBelow, mayBeResent } from './positions.js';
+import { isBelow } from './positions.js';
 import { SortedList } from './sorted-list.js';
 import { type Owner, StoredEvent, type StoreOptions } from './stored-event.js';
 import { detachString } from './stored-text.js';
