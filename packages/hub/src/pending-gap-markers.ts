@@ -13,8 +13,8 @@ export interface GapCondition {
    */
   readonly from?: SeqPosition;
   /**
-   * The consumer resumed after this position, but the log did not know the session. The marker is
-   * uncertain: the next Event shows whether there is a gap.
+   * The consumer has reached this position, but the log knows nothing about what came next. The
+   * marker is uncertain: the next Event shows whether there is a gap.
    */
   readonly after?: SeqPosition;
 }

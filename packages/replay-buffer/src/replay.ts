@@ -1,5 +1,4 @@
 import { comparePositions, type SeqPosition } from '@aepkit/envelope';
-import { mayBeResent } from '@aepkit/envelope/internal';
 
 import type { Contents } from './contents.js';
 import type { Replayed, ReplayFrom, ReplayHint } from './contracts.js';
@@ -115,23 +114,29 @@ export class Replay {
         (list) => new SortedRun(list, isPast, this.#upTo),
       );
     });
+    // Decide now, since whatever arrives between the chunks is delivered live.
+    const unconfirmed =
+      after === undefined || hasGap ? undefined : this.#unconfirmed(session, after);
     yield* this.#merge([...eventRuns(this.#upTo), ...foreignRuns]);
 
-    const isGapUnreported = hasGap && first === undefined;
-    if (isGapUnreported) this.#steps.push({ type: 'session-end', session, gap: true });
-    else this.#steps.push(this.#sessionEnd(session, after));
+    const end = { type: 'session-end', session } as const;
+    if (hasGap && first === undefined) this.#steps.push({ ...end, gap: true });
+    else this.#steps.push(unconfirmed ? { ...end, gap: true, after: unconfirmed } : end);
   }
 
-  /** Returns the last step of a session. {@link Replayed} explains its `gap` and `after`. */
-  #sessionEnd(session: string, after: SeqPosition | undefined): Replayed {
-    const end = { type: 'session-end', session } as const;
-    // Read again, since the buffer may have changed between the chunks.
-    const hasOnlyResends = this.#contents
-      .buffersOf(session)
-      .every(({ events: { last } }) => mayBeResent(last?.type) && isBelow(last, after));
-    const isKnown = !hasOnlyResends || this.#contents.evicted.positions(session).length > 0;
-    if (after === undefined || isKnown) return end;
-    return { ...end, gap: true, after: { epoch: after.epoch, seq: after.seq } };
+  /**
+   * If only a session's next Event can show whether there's a gap, returns the position to check it
+   * against. {@link Replayed} explains how.
+   */
+  #unconfirmed(session: string, after: SeqPosition): SeqPosition | undefined {
+    if (this.#contents.evicted.positions(session).length > 0) return undefined;
+    let reached = after;
+    for (const buffer of this.#contents.buffersOf(session)) {
+      if (!buffer.mayEndInResend(after)) return undefined;
+      const { last = after } = buffer.events;
+      if (isBelow(reached, last)) reached = last;
+    }
+    return { epoch: reached.epoch, seq: reached.seq };
   }
 
   /** Merges the Events from each source's buffer by position (AEP-0003 §5). */

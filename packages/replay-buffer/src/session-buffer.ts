@@ -120,6 +120,17 @@ export class SessionBuffer {
     );
   }
 
+  /**
+   * Whether the last Event may be a resend, and so says nothing about what came after it. Either a
+   * consumer at this position has seen later Events, or the session has had nothing but starts.
+   */
+  mayEndInResend(position: SeqPosition): boolean {
+    const { last } = this.events;
+    if (isBelow(last, position)) return mayBeResent(last?.type);
+    for (const { type } of this.events) if (!mayBeResent(type)) return false;
+    return this.evictedTo === undefined;
+  }
+
   #hasGapAfterResends(position: SeqPosition): boolean {
     let previous: SeqPosition | undefined;
     for (const event of this.events) {
