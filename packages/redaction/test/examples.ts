@@ -57,3 +57,28 @@ export const RULES = read('rules.txt')
       harmless: examples.filter(({ secrets }) => secrets.length === 0),
     };
   });
+
+/** Turns `a⟨b¦c⟩` into `ab` and `ac`. */
+function expand(line: string): string[] {
+  const [choice, alternatives] = /⟨([^⟩]*)⟩/.exec(line) ?? [];
+  if (choice === undefined) return [line];
+  return alternatives!.split('¦').flatMap((one) => expand(line.replace(choice, () => one)));
+}
+
+const REPLACEMENTS: Readonly<Record<string, string>> = {
+  'home folders': '~',
+  'personal data': '[REDACTED:pii]',
+};
+
+/**
+ * The paragraphs of `alternatives.txt`. Each example depends on one alternative of a pattern, so its
+ * secret is a plain word wherever another rule would catch a random one.
+ */
+export const ALTERNATIVES = read('alternatives.txt')
+  .split('\n\n')
+  .map((paragraph) => {
+    const [heading, ...lines] = paragraph.split('\n');
+    const subject = heading!.replace('## ', '');
+    const replacement = REPLACEMENTS[subject] ?? '[REDACTED:secret]';
+    return { subject, replacement, examples: lines.flatMap(expand).map(example) };
+  });

@@ -63,12 +63,56 @@ it.each([
   ['    if token:\n        utf8_reader = None', 'utf8_reader'],
   ['API_KEY=\nPORT=3000', 'PORT=3000'],
   ['API_KEY=your-openai-api-key-here', 'your-openai-api-key-here'],
+  ['GH_TOKEN=response.token', 'response.token'],
+  ['login(password: user2Word)', 'user2Word'],
+  ['password: user2Word,\n', 'user2Word'],
   ['TOKEN=process.env.BOT', 'process.env.BOT'],
   ['postgres://app:password@db', 'password'],
 ])('after %s, ordinary text keeps %s', (found, word) => {
   const session = redactor.remembering();
   expect(session.text(found)).toContain(SECRET);
   expect(session.text(`see ${word} here`)).toBe(`see ${word} here`);
+});
+
+it.each([
+  'REDACTED-1 sk-live… aaaaaaaa sk-ant- sk-ant-xxx',
+  '~/db.pass /run/db1 /secret1 C:\\db.pass file://db --ask-1',
+  '$DB_PASS2 $db_word #{db}-1 [hidden] %DB_PASS% #a1b2c3',
+  'server.pem server.key server.crt db.json db.txt db.yaml db.toml app.env app.mjs',
+  'v1.2.3 1.5e10 1024mb workspace:1 catalog:1',
+  'test-key dummy-key fake-key access-key auth-key api-key secret-key refresh-key passwd',
+  'secret testtoken changeme changeit replace-this generate default example sample placeholder',
+  'unused testing development staging production localhost docker database',
+  'postgresql mariadb mongodb rabbitmq elastic ollama',
+  'string undefined missing present configured required optional enabled disabled success',
+  'invalid expired hidden masked redacted bearer',
+])('never remembers an ordinary value: %s', (values) => {
+  const memory = new SecretMemory();
+  for (const value of [...values.split(' '), 'swordfish']) memory.add(value);
+  expect(memory.values()).toEqual(['swordfish']);
+});
+
+/** Returns what a session remembers of a secret whose place alone doesn't make it certain. */
+function remembered(secret: string): string[] {
+  const memory = new SecretMemory();
+  redactor.remembering(memory).text(`password: "${secret}"`);
+  return memory.values();
+}
+
+it("doesn't take the digits of a technical term for those of a password", () => {
+  const algorithms = 'base sha utf oauth http md pbkdf argon aes rs ed ipv x uint float bytes';
+  const products = 'python node postgres mysql redis ubuntu ec s v';
+  const terms = `${algorithms} ${products}`.split(' ');
+  expect(terms.flatMap((term) => remembered(`my-${term}64`))).toEqual([]);
+  expect(remembered('my-tiger64')).toEqual(['my-tiger64']);
+});
+
+it("doesn't take a message for a passphrase", () => {
+  const words = 'is are not the an be to of in or and for your must please this'.split(' ');
+  expect(words.flatMap((word) => remembered(`blue horse ${word} staple`))).toEqual([]);
+  expect(remembered('blue horse big staple')).toHaveLength(1);
+  expect(remembered('blue horse staple')).toEqual([]);
+  expect(remembered('blue tiger42')).toHaveLength(1);
 });
 
 it.each([

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 
 import { createRedactor } from '../src/index.js';
-import { example, RULES } from './examples.js';
+import { ALTERNATIVES, example, RULES } from './examples.js';
 import { FINDERS } from './growth.js';
 
 const redactor = createRedactor();
@@ -17,6 +17,12 @@ it.each(RULES)(
     for (const { text } of harmless) expect(redactor.text(text)).toBe(text);
   },
 );
+
+it.each(ALTERNATIVES)('knows every alternative for $subject', ({ examples, replacement }) => {
+  for (const { text, redacted } of examples) {
+    expect.soft(redactor.text(text), text).toBe(redacted(replacement));
+  }
+});
 
 it('has an example in rules.txt for every row, so that the growth tests reach them all', () => {
   const texts = RULES.flatMap(({ secret }) => secret.map(({ text }) => text));
