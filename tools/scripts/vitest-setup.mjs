@@ -2,6 +2,7 @@ import { readFileSync } from 'node:fs';
 
 import { forgetBorrowers } from '@aepkit/testkit/commands';
 import { trackTest } from '@aepkit/testkit/fake-clock';
+import { requestedSeed } from '@aepkit/testkit/seed';
 import { afterAll, aroundEach, expect, vi } from 'vitest';
 
 aroundEach((run) => trackTest(run));
@@ -20,13 +21,9 @@ afterAll(() => {
 // Property tests use the same cases in every run, so only a change of the code can make them fail.
 // For other cases, set AEPKIT_SEED to a number or to `random`. fast-check prints the seed of a
 // failure. A file that imports another's property tests has to mention fast-check too.
-const named = process.env.AEPKIT_SEED ?? '20261130';
+const seed = requestedSeed() ?? 20261130;
 const file = expect.getState().testPath;
-if (named !== 'random' && file !== undefined && readFileSync(file, 'utf8').includes('fast-check')) {
-  const seed = Number(named);
-  if (!Number.isSafeInteger(seed)) {
-    throw new TypeError(`AEPKIT_SEED is neither an integer nor 'random': ${named}`);
-  }
+if (seed !== 'random' && file !== undefined && readFileSync(file, 'utf8').includes('fast-check')) {
   const { default: fc } = await import('fast-check');
   fc.configureGlobal({ ...fc.readConfigureGlobal(), seed });
 }

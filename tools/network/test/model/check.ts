@@ -1,5 +1,4 @@
-import { randomInt } from 'node:crypto';
-
+import { requestedSeed, resolveSeed } from '@aepkit/testkit/seed';
 import { errorMessage } from '@aepkit/utils';
 import fc from 'fast-check';
 
@@ -29,7 +28,7 @@ export const UNTIMED = { timeout: 0 };
 export async function checkModel(
   log: LogName,
   count: number,
-  seed = process.env.AEPKIT_SEED,
+  seed = requestedSeed(),
 ): Promise<string> {
   const { AEPKIT_SCENARIO: only, AEPKIT_SCENARIOS: numRuns = count } = process.env;
   if (!/^[1-9]\d*$/.test(String(numRuns))) {
@@ -63,7 +62,7 @@ export async function checkModel(
   const arbitrary =
     only === undefined ? scenarios(LOGS[log].faults) : fc.constant(JSON.parse(only) as Scenario);
   const run = await fc.check(fc.asyncProperty(arbitrary, check), {
-    ...(seed !== undefined && { seed: seed === 'random' ? randomInt(2 ** 31) : Number(seed) }),
+    ...(seed !== undefined && { seed: resolveSeed(seed) }),
     numRuns: only === undefined ? Number(numRuns) : 1,
     timeout: SCENARIO_TIMEOUT_MS,
     // Otherwise many of the first scenarios would be trivial.
