@@ -60,7 +60,7 @@ export class TopicFilter {
 
   private constructor(text: string) {
     this.text = text;
-    this.#endsWithHash = text === '#' || text.endsWith('.#');
+    this.#endsWithHash = text.endsWith('.#');
     this.#stem = this.#endsWithHash ? text.slice(0, -2) : text;
     if (text === '' || text === '#') this.#method = 'all';
     else if (text.includes('*')) this.#method = 'segments';
