@@ -302,6 +302,11 @@ describe('readStream', () => {
     expect(cancel).toHaveBeenCalled();
   });
 
+  it('readStream says when the endpoint withholds text', async () => {
+    const items = read(': text-withheld: send a token with the scope observe to read text\n\n');
+    expect((await items.next()).value).toEqual({ type: 'withheld' });
+  });
+
   it('readStream says when the connection breaks', async () => {
     const items = read(new ReadableStream({ pull: (stream) => stream.error(new TypeError()) }));
     await expect(items.next()).rejects.toMatchObject({ name: 'StreamError', code: 'cut' });
