@@ -44,6 +44,15 @@ it.each<[string, Request, ReceiveOptions, object]>([
   ['another method', request(one.json, {}, 'PUT'), {}, { status: 405 }],
   ['another version', request(one.json, { 'aep-version': '9' }), {}, { status: 426 }],
   ['another media type', request(one.json, { 'content-type': 'text/plain' }), {}, { status: 415 }],
+  [
+    'no body',
+    new Request('http://test/events', {
+      method: 'POST',
+      headers: { ...HEADERS, 'content-type': 'application/json' },
+    }),
+    {},
+    { status: 400 },
+  ],
   ['an invalid line', request(`${one.json}\n\n{}`), {}, { status: 400, index: 1, line: 3 }],
   ['a command', request(lines([one, command])), {}, { error: 'command-refused', index: 1 }],
   ['a large Event', request(one.json), { maxEventBytes: 10 }, { status: 413 }],

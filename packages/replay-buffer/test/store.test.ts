@@ -348,3 +348,13 @@ describe('a command', () => {
     expect(ids(buffer, from)).toEqual(['other', 'b', 'c']);
   });
 });
+
+it('a replay that skips evicted Events goes on if one that it has already read is evicted', () => {
+  const buffer = new ReplayBuffer({ perSession: 2, chunk: 1 });
+  fill(buffer, [0, 1]);
+  for (const seq of [0, 1, 2]) buffer.admit(wire({ id: `other-${seq}`, session: 'other', seq }));
+  const replay = buffer.replay({ type: 'offset', offset: 0, skipEvicted: true }, buffer.offset);
+  replay.next();
+  fill(buffer, [2]);
+  expect([...replay].flat()).toMatchObject([{ offset: 2 }, { offset: 4 }, { offset: 5 }]);
+});
