@@ -1,5 +1,6 @@
 // Checks that Events are sent and delivered intact, once and in order.
 import { parseEvent, type WireEvent } from '@aepkit/envelope';
+import type { StoredWireEvent } from '@aepkit/envelope/internal';
 import { errorMessage, ownString } from '@aepkit/utils';
 
 import { expectEqual, expectMembers } from '../endpoint/expect.js';
@@ -18,10 +19,10 @@ function createFragileEvent(trial: BindingTrial): WireEvent {
   return parseEvent(trial.event({ data: {} }).json.replace('"data":{}', `"data":${data}`));
 }
 
-/** Tampers with an Event's JSON, which clients don't revalidate. */
-function tamper({ json }: WireEvent, from: string, to: string): WireEvent {
+/** Tampers with an Event's JSON. It poses as a log's item, so that the client lets it through. */
+function tamper({ json }: WireEvent, from: string, to: string): StoredWireEvent {
   const text = json.replace(from, to);
-  return { event: JSON.parse(text) as WireEvent['event'], json: text };
+  return { event: JSON.parse(text) as WireEvent['event'], json: text, storedJson: text };
 }
 
 export const SEND_CHECKS: readonly BindingCheck[] = [

@@ -4,7 +4,7 @@ import { errorCode } from '@aepkit/utils/files';
 /**
  * Why Events were not written.
  *
- * - `not-one-line`: the JSON text of an Event is empty, or contains a CR or LF.
+ * - `not-one-line`: the JSON text of an Event contains a CR or LF.
  * - `too-large`: an Event exceeds `maxLineBytes`.
  * - `invalid-name`: an agent or session id is empty or contains a lone surrogate.
  * - `no-space`: the disk or quota is full, or the file has its maximum size.

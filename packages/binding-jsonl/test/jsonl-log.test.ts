@@ -171,12 +171,12 @@ describe('JsonlLog', () => {
     });
   });
 
-  it('log rejects a whole call if it is closed, its queue is full, or an Event has an invalid name', async () => {
+  it('log rejects a whole call if it is closed, its queue is full, or an Event is invalid', async () => {
     await withLog({ maxQueuedBytes: 10 }, async ({ log, files }) => {
       const event = { ...wire('x', 'a', '2').event, session: '\ud800' };
       await expect(
         log.append([wire('x', 'a', '1'), { event, json: JSON.stringify(event) }]),
-      ).rejects.toMatchObject({ code: 'invalid-name' });
+      ).rejects.toMatchObject({ code: 'lone-surrogate' });
       await log.append([]);
       expect(files()).toEqual([]);
       const first = log.append(wire('x', 'a', '1'));

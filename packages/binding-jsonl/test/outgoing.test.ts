@@ -18,7 +18,7 @@ describe('outgoingLines', () => {
 
   it('outgoingLines never creates blank or additional lines [B-012]', () => {
     const { event, json: line } = buildWire();
-    expect(() => outgoingLines({ event, json: '' }, 1_000)).toThrow(TypeError);
+    expect(() => outgoingLines({ event, json: '' }, 1_000)).toThrow('not one JSON value');
     for (const json of [JSON.stringify(event, null, 1), `${line}\r`, `${line}\n`]) {
       expect(() => outgoingLines({ event, json }, 1_000)).toThrow(
         expect.objectContaining({

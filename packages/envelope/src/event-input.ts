@@ -51,8 +51,8 @@ type AsEvent<T> = Attributes<T> & {
 export type EventInput<T = AepEvent> = T extends AsEvent<T> ? T : NoInfer<AsEvent<T>>;
 
 /**
- * An Event or its JSON, which are validated, or a `WireEvent`, which is sent byte for byte. One
- * whose `event` and `json` disagree is refused with a `TypeError`.
+ * An Event, its JSON or a `WireEvent`, all of which are validated. A `WireEvent` is sent byte for
+ * byte, and refused with a `TypeError` if its `event` and `json` disagree.
  */
 export type OutgoingEvent = string | AepEvent | WireEvent;
 

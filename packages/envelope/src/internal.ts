@@ -26,6 +26,7 @@ export {
 export {
   batchFor,
   isTrustedMethod,
+  type StoredWireEvent,
   toWireEvent,
   toWireEvents,
   trustBatch,

@@ -7,13 +7,27 @@ import { isWireEvent, type WireEvent } from './event.js';
 import type { OutgoingEvent } from './event-input.js';
 import { oneLine, parseEvent, parseStored } from './parse-event.js';
 import type { ParseOptions } from './parse-json.js';
+import { envelopeIssue } from './validate-event.js';
 import { wireEvent } from './wire-event.js';
+
+/** Each writer has its own limits. */
+const UNLIMITED = { maxBytes: Infinity, maxDepth: Infinity };
+
+/** An item that a log has returned. */
+export interface StoredWireEvent extends WireEvent {
+  /**
+   * While `json` is still this text, writers don't validate it again. The log may have accepted it
+   * under laxer rules, and one old Event must not stop an export or a replay.
+   */
+  readonly storedJson?: string;
+}
 
 const trustedBatches = new WeakSet<object>();
 const trustedMethods = new WeakSet<object>();
 
 /**
- * Validates an Event or its JSON, and returns an unchanged `WireEvent` as it is.
+ * Validates an Event, its JSON or a `WireEvent`. The last is returned as it is, and `options` don't
+ * apply to it.
  *
  * @throws {@link EnvelopeError} if the Event is invalid
  * @throws TypeError if an item's `event` and `json` disagree
@@ -70,11 +84,16 @@ export function batchFor<Name extends string>(
   return isTrustedMethod(owner, name) ? trustBatch(batch) : batch;
 }
 
-function isConsistent({ event, json, received }: WireEvent): boolean {
+/** @throws {@link EnvelopeError} if the text isn't a valid Event, as in a pair built by hand */
+function isConsistent({ event, json, received, storedJson }: StoredWireEvent): boolean {
   if (received !== undefined && oneLine(received) !== json) return false;
-  if (ignoreErrors(() => JSON.stringify(event)) === json) return true;
+  const isStored = storedJson === json;
+  // Fast path: `JSON.stringify` writes no duplicate members, so only the envelope can be wrong.
+  const isSameText = ignoreErrors(() => JSON.stringify(event)) === json;
+  if (isSameText && (isStored || envelopeIssue(event) === undefined)) return true;
   // Another writer's spaces, escapes and large integers aren't a change.
-  return ignoreErrors(() => isSameValue(parseStored(json), event)) === true;
+  const parsed = isStored ? parseStored(json) : parseEvent(json, UNLIMITED).event;
+  return ignoreErrors(() => isSameValue(parsed, event)) === true;
 }
 
 function isSameValue(parsed: unknown, value: unknown): boolean {

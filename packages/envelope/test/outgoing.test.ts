@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 
-import { parseEvent, wireEvent } from '../src/index.js';
+import { type AepEvent, parseEvent, wireEvent } from '../src/index.js';
 import { batchFor, toWireEvent, toWireEvents, trustBatch, trustMethod } from '../src/internal.js';
 
 /** As another program would write it, and `JSON.stringify` wouldn't. */
@@ -31,6 +31,35 @@ it.each<[string, (data: Record<string, unknown>) => unknown]>([
   const item = parseEvent(LINE);
   change(item.event.data!);
   expect(() => toWireEvent(item)).toThrow(/pass only the one that you changed/);
+});
+
+const pairOf = (json: string) => ({ event: JSON.parse(json) as AepEvent, json });
+const pairWith = (members: object) =>
+  pairOf(JSON.stringify({ ...parseEvent(LINE).event, big: 1, ...members }));
+
+it.each([
+  ['invalid-name', pairWith({ tenantId: 'acme' })],
+  ['invalid-name', pairOf(LINE.replace('"big"', '"tenantId"'))],
+  ['missing-attribute', pairWith({ seq: undefined })],
+  ['lone-surrogate', pairWith({ subject: '\ud83d' })],
+  ['duplicate-member', pairOf(pairWith({}).json.replace('"name"', '"name":"secret","name"'))],
+])('a pair that was built by hand is refused for %s', (code, pair) => {
+  expect(() => toWireEvent(pair)).toThrow(expect.objectContaining({ name: 'EnvelopeError', code }));
+});
+
+it.each([
+  ['an extension', { tenant: 'acme' }],
+  ['text that was cut in a character', { data: { text: '\ud83d' } }],
+  ['more than the default size', { data: { text: 'x'.repeat(1_100_000) } }],
+  [
+    'more than the default depth',
+    { data: pairOf(`${'{"a":'.repeat(99)}1${'}'.repeat(99)}`).event },
+  ],
+])('a valid pair with %s passes, however its text is spaced', (_, members) => {
+  const compact = pairWith(members);
+  for (const pair of [compact, pairOf(compact.json.replace(':', ': '))]) {
+    expect(toWireEvent(pair)).toBe(pair);
+  }
 });
 
 it("the refusal of broken text doesn't quote it", () => {

@@ -1,5 +1,7 @@
 import { parseEvent } from '@aepkit/envelope';
-import { expect, it } from 'vitest';
+import { toWireEvent } from '@aepkit/envelope/internal';
+import { ReplayBuffer } from '@aepkit/replay-buffer';
+import { assert, expect, it } from 'vitest';
 
 import { LogEvent } from '../src/durable/log-event.js';
 
@@ -26,3 +28,22 @@ it('a stored string that is not an Event is reported as damage', () => {
     expect.objectContaining({ code: 'corrupt' }) as Error,
   );
 });
+
+it.each([`{${HEAD},"tenantId":"acme"}`, `{${HEAD}, "data":{"n":1,"n":2}}`])(
+  'writers take a stored Event that is no longer valid, until its text changes: %s',
+  (json) => {
+    // Some logs replay from a buffer.
+    const buffer = new ReplayBuffer();
+    buffer.admitTrusted(new LogEvent(json, 1));
+    const [step] = [...buffer.replay({ type: 'all' }, buffer.offset)].flat();
+    assert(step?.type === 'event');
+
+    for (const item of [new LogEvent(json, 1), step.wire]) {
+      expect(toWireEvent(item)).toBe(item);
+      const event = Object.assign(item.event, { userId: 'kim' });
+      expect(() => toWireEvent(item)).toThrow(/disagree/);
+      Object.assign(item, { json: JSON.stringify(event) });
+      expect(() => toWireEvent(item)).toThrow(expect.objectContaining({ code: 'invalid-name' }));
+    }
+  },
+);

@@ -1,5 +1,5 @@
 import type { AepEvent, EventHead, SeqPosition, WireEvent } from '@aepkit/envelope';
-import { parseStored, type StoredPosition } from '@aepkit/envelope/internal';
+import { parseStored, type StoredPosition, type StoredWireEvent } from '@aepkit/envelope/internal';
 
 import { EVENT_OVERHEAD_BYTES, nameBytes } from './memory.js';
 import { detachString, restoreText, type StoredText, storeText } from './stored-text.js';
@@ -91,14 +91,20 @@ function sliceId(text: StoredText, id: string): string | undefined {
 }
 
 /** Parses `event` lazily, since a consumer without a filter only needs the text and the head. */
-class ReplayedEvent implements WireEvent {
+class ReplayedEvent implements StoredWireEvent {
   readonly json: string;
   readonly head: EventHead;
+  readonly #storedJson: string;
   #event: AepEvent | undefined;
 
   constructor(json: string, head: EventHead) {
     this.json = json;
+    this.#storedJson = json;
     this.head = head;
+  }
+
+  get storedJson(): string {
+    return this.#storedJson;
   }
 
   get event(): AepEvent {

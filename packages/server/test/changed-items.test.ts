@@ -34,6 +34,12 @@ const DATA = String.raw`{"order":9007199254740993,"name":"Zo\u00eb","password":"
 const LINE = buildWire({ capture: 'full', data: {} }).json.replace('{}', DATA);
 const HIDDEN = { password: 'hidden' };
 
+/** A plausible mistake: the names of attributes must be in lowercase. */
+function withTenantId(item: WireEvent): WireEvent {
+  const event = { ...item.event, tenantId: 'acme' };
+  return { event, json: JSON.stringify(event) };
+}
+
 async function readFirst(follower: ReturnType<ReplayBuffer['follow']>): Promise<WireEvent> {
   for await (const item of follower) if (item.type === 'event') return item;
   assert.fail('no Event');
@@ -116,6 +122,10 @@ describe.each(Object.entries(writers))('%s', (_, write) => {
     }
   });
 
+  it('refuses an invalid pair that was built by hand', async () => {
+    await expect(write(withTenantId(parseEvent(LINE)))).rejects.toThrow(/tenantId/);
+  });
+
   it('keeps the exact text of an unchanged copy', async () => {
     expect(await write({ ...(await readers.replayed()) })).toContain(DATA);
   });
@@ -189,6 +199,28 @@ describe.each(Object.entries(transports))('the %s transport', (_, create) => {
       await emitter.close({ timeoutMs: 1 });
     });
     expect(stored).not.toContain('tiger');
+  });
+
+  it("loses only the Event that an emitter's wrapper has made invalid", async () => {
+    await throughServer(async (url, aep) => {
+      const inner = await create(url, aep);
+      const sent: string[] = [];
+      const transport: Transport = {
+        attach: (peer) => inner.attach?.(peer),
+        close: async () => inner.close?.(),
+        async send(batch, options) {
+          const pairs = batch.map((item) => (item.event.seq === 0 ? withTenantId(item) : item));
+          await inner.send(pairs, options);
+          sent.push(...batch.map(({ event }) => event.id));
+        },
+      };
+      const emitter = createEmitter({ ...OPTIONS, transport, onError() {}, onLoss() {} });
+      const session = await emitter.session();
+      const [invalid, valid] = [1, 2].map(() => session.emit('x.shop.login.tried', EMISSION));
+      await emitter.close();
+      expect(sent).toContain(valid);
+      expect(sent).not.toContain(invalid);
+    });
   });
 
   it("isn't slowed down by the check, and neither is the server", async () => {

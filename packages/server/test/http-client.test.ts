@@ -120,7 +120,9 @@ describe('client and server', () => {
       code: 'unauthorized',
       status: 401,
     });
-    await expect(emitter.send({ event: {} as never, json: '{}' })).rejects.toMatchObject({
+    // Only a log's item gets past the client's own check.
+    const invalid = { event: {} as never, json: '{}', storedJson: '{}' };
+    await expect(emitter.send(invalid)).rejects.toMatchObject({
       code: 'invalid-event',
       index: 0,
     });

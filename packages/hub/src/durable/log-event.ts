@@ -1,20 +1,26 @@
-import type { AepEvent, EventHead, WireEvent } from '@aepkit/envelope';
-import { parseStored } from '@aepkit/envelope/internal';
+import type { AepEvent, EventHead } from '@aepkit/envelope';
+import { parseStored, type StoredWireEvent } from '@aepkit/envelope/internal';
 
 import { LogError } from '../errors.js';
 import type { LogOffset } from '../event-log.js';
 
 /** A stored Event. It's parsed lazily, because a consumer without a filter only needs `json`. */
-export class LogEvent implements WireEvent {
+export class LogEvent implements StoredWireEvent {
   readonly json: string;
   readonly offset: LogOffset;
   readonly head?: EventHead;
+  readonly #storedJson: string;
   #event: AepEvent | undefined;
 
   constructor(json: string, offset: LogOffset, head?: EventHead) {
     this.json = json;
+    this.#storedJson = json;
     this.offset = offset;
     if (head !== undefined) this.head = head;
+  }
+
+  get storedJson(): string {
+    return this.#storedJson;
   }
 
   get event(): AepEvent {

@@ -93,7 +93,9 @@ describe.each(Object.entries(CLIENTS))('the %s client', (_, connect) => {
   it('names a rejected Event, and counts as accepted only what is stored', async () => {
     const { event, stored } = newSession();
     const negative = { ...event(1).event, seq: -1 };
-    const invalid = { event: negative, json: JSON.stringify(negative) };
+    const json = JSON.stringify(negative);
+    // Only a log's item gets past the client's own check.
+    const invalid = { event: negative, json, storedJson: json };
     await using client = connect(FAST);
     const error = await client.send([event(0), invalid]).catch((thrown: unknown) => thrown);
     expect(error).toMatchObject({
