@@ -71,8 +71,8 @@ const REPLACEMENTS: Readonly<Record<string, string>> = {
 };
 
 /**
- * The paragraphs of `alternatives.txt`. Each example depends on one alternative of a pattern, or just
- * misses it. Its secret is a plain word wherever another rule would catch a random one.
+ * The paragraphs of `alternatives.txt`. Each example depends on one alternative of a pattern, or
+ * just misses it. Its secret is a plain word wherever another rule would catch a random one.
  */
 export const ALTERNATIVES = read('alternatives.txt')
   .split('\n\n')

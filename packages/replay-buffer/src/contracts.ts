@@ -56,10 +56,10 @@ export interface ReplayHint {
  * On `session-end`, `gap` means that Events are missing but there's no later Event to point to.
  * Send a gap marker before the session's next live Event, using that Event's position.
  *
- * If the buffer knows nothing about the session, or only has starts of runs and questions, which may
- * be resends, `after` also holds the position that the consumer has reached. In that case, send no
- * marker if the next live Event starts the session, directly follows `after`, or is no later than
- * it. If that Event may be a resend too, check the next one as well.
+ * If the buffer knows nothing about the session, or only has starts of runs and questions, which
+ * may be resends, `after` also holds the position that the consumer has reached. In that case, send
+ * no marker if the next live Event starts the session, directly follows `after`, or is no later
+ * than it. If that Event may be a resend too, check the next one as well.
  */
 export type Replayed =
   | { readonly type: 'event'; readonly wire: WireEvent; readonly offset?: number }
