@@ -51,7 +51,7 @@ const FRAMEWORKS: Record<string, Framework> = {
       'vite.config.js': `import vue from '@vitejs/plugin-vue';
         import { getAep } from './aep.js';
         import { answer } from './agent.js';
-        ${TURN}
+        ${TURN.replace('VERSION', 'Second') /* An edit here would restart Vite. */}
         const route = { name: 'route', async configureServer({ middlewares }) {
           await getAep();
           middlewares.use('/turn', async ({ url }, response) => response.end(await turn(url)));
@@ -153,11 +153,9 @@ it.each(Object.entries(FRAMEWORKS))(
         }, PATIENTLY)
         .toBe(1);
 
-    async function allowAndStop(user: string, whileAsking?: () => Promise<void>) {
+    async function allowAndStop(user: string) {
       await page.context().addCookies([{ name: 'user', value: user, url: origin }]);
       const outcome = fetch(`${origin}/turn?${user}`).then((response) => response.text());
-      await untilAsked(user);
-      await whileAsking?.();
       await untilAsked(user);
       for (const name of ['Allow', 'Stop']) {
         await page.getByRole('button', { name }).click();
@@ -167,13 +165,15 @@ it.each(Object.entries(FRAMEWORKS))(
       expect(await page.getByRole('alert').allTextContents()).toEqual(['']);
     }
 
-    await allowAndStop('kim', async () => {
-      save('Second', 'VERSION');
-      await page.getByRole('heading', { name: 'Second' }).waitFor(PATIENTLY);
-      await expect
-        .poll(async () => (await fetch(`${origin}/turn`)).text(), PATIENTLY)
-        .toBe('Second');
-    });
+    // While this response is open, Nuxt keeps its old code running.
+    const waiting = new AbortController();
+    fetch(`${origin}/turn?bob`, waiting).catch(() => undefined);
+    await allowAndStop('kim');
+
+    save('Second', 'VERSION');
+    await page.getByRole('heading', { name: 'Second' }).waitFor(PATIENTLY);
+    await expect.poll(async () => (await fetch(`${origin}/turn`)).text(), PATIENTLY).toBe('Second');
+    waiting.abort();
     await allowAndStop('kim');
     await allowAndStop('ada');
   },
