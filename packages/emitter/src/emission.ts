@@ -238,8 +238,8 @@ export interface Session {
    * Ends the session: closes open requests, cancels open turns, marks unfinished tool calls, and
    * emits `session.ended`. Returns the id of that Event (AEP-0002 §7.2).
    *
-   * Once the emitter is closed, it only warns and returns `undefined`, so it's safe in the `finally`
-   * block of a turn that a shutdown has cancelled.
+   * Once the emitter is closed, it only warns and returns `undefined`, so it's safe in the
+   * `finally` block of a turn that a shutdown has cancelled.
    */
   end(emission?: SessionEnd): string | undefined;
   /**

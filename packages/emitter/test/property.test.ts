@@ -173,7 +173,7 @@ async function play(
       case 'end': {
         const to = await session(next.session);
         const open = to.openRequests.length;
-        note(to.end(), 'info');
+        note(to.end()!, 'info');
         // The closings have ids that nobody was given.
         for (let count = 0; count < open; count += 1) {
           note(`closing-${String(emitted.size)}`, 'notice');

@@ -86,7 +86,7 @@ export const SCHEME: Readonly<RegExp> =
 
 // The remaining patterns match the value too, as their group `value`.
 
-/** All of a line that is one assignment, unless the value is quoted as a whole or opens a multi-line string. */
+/** All of a line that is one assignment, unless the value is quoted whole or with triple quotes. */
 export const WHOLE_LINE: Readonly<RegExp> =
   /=(?<=^(?:export )?[\w.-]{1,128}=)(?!(["'`])(?:\1\1|.*\1$))(?<value>[^\s\0]+)$/dmy;
 

@@ -67,8 +67,8 @@ const PENDING_TYPES = [...REQUEST_TYPES, ...RUN_ENDS, 'run.started'];
 const SESSION_ATTRIBUTES = ['session', 'agent', 'source'];
 
 /**
- * Implements `onPending`, and returns the subscription's feed. If the subscription lacks Events that
- * it needs, it gets them from a second one.
+ * Implements `onPending`, and returns the subscription's feed. If the subscription lacks Events
+ * that it needs, it gets them from a second one.
  */
 export function watchPending(options: SocketSubscribeOptions, host: Host): Feed {
   const { onPending, from, positions, capture, filter = {} } = options;

@@ -113,7 +113,7 @@ export async function runFaults(kind: Kind, seed: number): Promise<typeof FLAWLE
     const ids = [
       session.emit('session.started'),
       session.emit('progress.status', { data: { phase: 'build' } }),
-      session.end(),
+      session.end()!,
     ];
     await vi.waitUntil(async () => (await emitter.flush()).done, PATIENT);
     acknowledged.push(...ids);
