@@ -22,7 +22,7 @@ function createFragileEvent(trial: BindingTrial): WireEvent {
 /** Tampers with an Event's JSON. It poses as a log's item, so that the client lets it through. */
 function tamper({ json }: WireEvent, from: string, to: string): StoredWireEvent {
   const text = json.replace(from, to);
-  return { event: JSON.parse(text) as WireEvent['event'], json: text, storedJson: text };
+  return { event: JSON.parse(text) as WireEvent['event'], json: text, isStored: () => true };
 }
 
 export const SEND_CHECKS: readonly BindingCheck[] = [

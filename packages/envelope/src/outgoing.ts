@@ -3,7 +3,8 @@
 // redact the text instead, so we refuse.
 import { ignoreErrors, isObject } from '@aepkit/utils';
 
-import { isWireEvent, type WireEvent } from './event.js';
+import { EnvelopeError } from './errors.js';
+import { type AepEvent, isWireEvent, type WireEvent } from './event.js';
 import type { OutgoingEvent } from './event-input.js';
 import { oneLine, parseEvent, parseStored } from './parse-event.js';
 import type { ParseOptions } from './parse-json.js';
@@ -16,18 +17,18 @@ const UNLIMITED = { maxBytes: Infinity, maxDepth: Infinity };
 /** An item that a log has returned. */
 export interface StoredWireEvent extends WireEvent {
   /**
-   * While `json` is still this text, writers don't validate it again. The log may have accepted it
-   * under laxer rules, and one old Event must not stop an export or a replay.
+   * Whether `json` is still the log's own text, which writers then don't validate again: the log
+   * may have accepted it under laxer rules. It's a method, so that a request's body can't have it.
    */
-  readonly storedJson?: string;
+  isStored?(): boolean;
 }
 
 const trustedBatches = new WeakSet<object>();
 const trustedMethods = new WeakSet<object>();
 
 /**
- * Validates an Event, its JSON or a `WireEvent`. The last is returned as it is, and `options` don't
- * apply to it.
+ * Validates an Event, its JSON or a `WireEvent`. A `WireEvent` is returned as it is, and `options`
+ * don't apply to it.
  *
  * @throws {@link EnvelopeError} if the Event is invalid
  * @throws TypeError if an item's `event` and `json` disagree
@@ -43,11 +44,17 @@ export function toWireEvent(input: OutgoingEvent, options?: ParseOptions): WireE
   );
 }
 
-/** Like {@link toWireEvent}, for one Event or a list. */
+/** Like {@link toWireEvent}, for one Event or a list. It adds `index` to an `EnvelopeError`. */
 export function toWireEvents(input: unknown, options?: ParseOptions): readonly WireEvent[] {
   const list = (Array.isArray(input) ? input : [input]) as OutgoingEvent[];
   if (trustedBatches.delete(list)) return list as WireEvent[];
-  return list.map((event) => toWireEvent(event, options));
+  return list.map((event, index) => {
+    try {
+      return toWireEvent(event, options);
+    } catch (error) {
+      throw error instanceof EnvelopeError ? Object.assign(error, { index }) : error;
+    }
+  });
 }
 
 /**
@@ -85,15 +92,21 @@ export function batchFor<Name extends string>(
 }
 
 /** @throws {@link EnvelopeError} if the text isn't a valid Event, as in a pair built by hand */
-function isConsistent({ event, json, received, storedJson }: StoredWireEvent): boolean {
+function isConsistent(item: StoredWireEvent): boolean {
+  const { event, json, received } = item;
   if (received !== undefined && oneLine(received) !== json) return false;
-  const isStored = storedJson === json;
+  const isStored = typeof item.isStored === 'function' && item.isStored();
   // Fast path: `JSON.stringify` writes no duplicate members, so only the envelope can be wrong.
   const isSameText = ignoreErrors(() => JSON.stringify(event)) === json;
-  if (isSameText && (isStored || envelopeIssue(event) === undefined)) return true;
+  if (isSameText && (isStored || isValidAsWritten(event))) return true;
   // Another writer's spaces, escapes and large integers aren't a change.
   const parsed = isStored ? parseStored(json) : parseEvent(json, UNLIMITED).event;
   return ignoreErrors(() => isSameValue(parsed, event)) === true;
+}
+
+/** A `Date` as `data`, for example, is an object that's written as a string. */
+function isValidAsWritten(event: AepEvent): boolean {
+  return envelopeIssue(event) === undefined && typeof event.data?.toJSON !== 'function';
 }
 
 function isSameValue(parsed: unknown, value: unknown): boolean {

@@ -40,11 +40,17 @@ const pairWith = (members: object) =>
 it.each([
   ['invalid-name', pairWith({ tenantId: 'acme' })],
   ['invalid-name', pairOf(LINE.replace('"big"', '"tenantId"'))],
+  ['invalid-name', { ...pairWith({ tenantId: 'acme' }), isStored: true as never }],
   ['missing-attribute', pairWith({ seq: undefined })],
   ['lone-surrogate', pairWith({ subject: '\ud83d' })],
   ['duplicate-member', pairOf(pairWith({}).json.replace('"name"', '"name":"secret","name"'))],
 ])('a pair that was built by hand is refused for %s', (code, pair) => {
   expect(() => toWireEvent(pair)).toThrow(expect.objectContaining({ name: 'EnvelopeError', code }));
+});
+
+it("a pair is refused if its data isn't written as an object", () => {
+  const event = { ...pairWith({}).event, data: new Date() as never };
+  expect(() => toWireEvent({ event, json: JSON.stringify(event) })).toThrow(/must be an object/);
 });
 
 it.each([

@@ -31,14 +31,16 @@ it('a stored string that is not an Event is reported as damage', () => {
 
 it.each([`{${HEAD},"tenantId":"acme"}`, `{${HEAD}, "data":{"n":1,"n":2}}`])(
   'writers take a stored Event that is no longer valid, until its text changes: %s',
-  (json) => {
+  async (json) => {
     // Some logs replay from a buffer.
     const buffer = new ReplayBuffer();
     buffer.admitTrusted(new LogEvent(json, 1));
     const [step] = [...buffer.replay({ type: 'all' }, buffer.offset)].flat();
     assert(step?.type === 'event');
+    const { value: followed } = await buffer.follow('all')[Symbol.asyncIterator]().next();
+    assert(followed?.type === 'event');
 
-    for (const item of [new LogEvent(json, 1), step.wire]) {
+    for (const item of [new LogEvent(json, 1), step.wire, followed]) {
       expect(toWireEvent(item)).toBe(item);
       const event = Object.assign(item.event, { userId: 'kim' });
       expect(() => toWireEvent(item)).toThrow(/disagree/);

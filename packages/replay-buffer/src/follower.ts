@@ -9,7 +9,7 @@ import {
   type StreamItem,
   type WireEvent,
 } from '@aepkit/envelope';
-import { consumerQueries, headOf } from '@aepkit/envelope/internal';
+import { consumerQueries, headOf, type StoredWireEvent } from '@aepkit/envelope/internal';
 import {
   checkOptionNames,
   defined,
@@ -104,7 +104,7 @@ class FollowedItem implements EventItem {
   declare readonly event: AepEvent;
   readonly json: string;
   declare readonly received?: string;
-  readonly #wire: WireEvent;
+  readonly #wire: StoredWireEvent;
   #event: AepEvent | undefined;
 
   constructor(wire: WireEvent) {
@@ -112,6 +112,10 @@ class FollowedItem implements EventItem {
     if (wire.received !== undefined) this.received = wire.received;
     this.#wire = wire;
     Object.defineProperty(this, 'event', FollowedItem.#eventProperty);
+  }
+
+  isStored(): boolean {
+    return this.json === this.#wire.json && this.#wire.isStored?.() === true;
   }
 
   /** Spares a stream the comparison of `event` with `json`. A copy doesn't inherit it. */

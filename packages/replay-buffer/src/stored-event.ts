@@ -103,8 +103,8 @@ class ReplayedEvent implements StoredWireEvent {
     this.head = head;
   }
 
-  get storedJson(): string {
-    return this.#storedJson;
+  isStored(): boolean {
+    return this.json === this.#storedJson;
   }
 
   get event(): AepEvent {

@@ -121,7 +121,7 @@ describe('client and server', () => {
       status: 401,
     });
     // Only a log's item gets past the client's own check.
-    const invalid = { event: {} as never, json: '{}', storedJson: '{}' };
+    const invalid = { event: {} as never, json: '{}', isStored: () => true };
     await expect(emitter.send(invalid)).rejects.toMatchObject({
       code: 'invalid-event',
       index: 0,

@@ -19,8 +19,8 @@ export class LogEvent implements StoredWireEvent {
     if (head !== undefined) this.head = head;
   }
 
-  get storedJson(): string {
-    return this.#storedJson;
+  isStored(): boolean {
+    return this.json === this.#storedJson;
   }
 
   get event(): AepEvent {

@@ -95,7 +95,7 @@ describe.each(Object.entries(CLIENTS))('the %s client', (_, connect) => {
     const negative = { ...event(1).event, seq: -1 };
     const json = JSON.stringify(negative);
     // Only a log's item gets past the client's own check.
-    const invalid = { event: negative, json, storedJson: json };
+    const invalid = { event: negative, json, isStored: () => true };
     await using client = connect(FAST);
     const error = await client.send([event(0), invalid]).catch((thrown: unknown) => thrown);
     expect(error).toMatchObject({
