@@ -86,9 +86,9 @@ export const SCHEME: Readonly<RegExp> =
 
 // The remaining patterns match the value too, as their group `value`.
 
-/** All of a line that is one assignment, unless the value is quoted whole or with triple quotes. */
+/** All of a line that is one assignment, unless the value is quoted whole, or goes on below. */
 export const WHOLE_LINE: Readonly<RegExp> =
-  /=(?<=^(?:export )?[\w.-]{1,128}=)(?!(["'`])(?:\1\1|.*\1$))(?<value>[^\s\0]+)$/dmy;
+  /=(?<=^(?:export )?[\w.-]{1,128}=)(?!(["'`])(?:\1\1(?!.*\1{3})|.*\1$))(?<value>[^\s\0]+)$/dmy;
 
 /** The words of a passphrase, or the four groups of an app password. */
 const WORDS = /(?<=(?:phrase|mnemonic) ?[=:] ?)(?!await)[a-z]+(?: [a-z]+){1,30}/.source;
