@@ -4,7 +4,7 @@ type Parts = Exclude<AssistantContent, string>;
 
 /** A longer message may be the reason that its turn failed. */
 const MAX_SHORT_LENGTH = 2000;
-/** A short message more likely met an outage, and those often outlast a retry or two. */
+/** A short message probably failed because of an outage, which often outlasts a retry or two. */
 const MAX_RETRIES = 3;
 
 /**
