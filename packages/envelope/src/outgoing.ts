@@ -95,13 +95,13 @@ export function batchFor<Name extends string>(
 function isConsistent(item: StoredWireEvent): boolean {
   const { event, json, received } = item;
   if (received !== undefined && oneLine(received) !== json) return false;
-  const isStored = typeof item.isStored === 'function' && item.isStored();
+  const isStored = ignoreErrors(() => item.isStored?.()) === true;
   // Fast path: `JSON.stringify` writes no duplicate members, so only the envelope can be wrong.
   const isSameText = ignoreErrors(() => JSON.stringify(event)) === json;
   if (isSameText && (isStored || isValidAsWritten(event))) return true;
   // Another writer's spaces, escapes and large integers aren't a change.
   const parsed = isStored ? parseStored(json) : parseEvent(json, UNLIMITED).event;
-  return ignoreErrors(() => isSameValue(parsed, event)) === true;
+  return isSameText || ignoreErrors(() => isSameValue(parsed, event)) === true;
 }
 
 /** A `Date` as `data`, for example, is an object that's written as a string. */

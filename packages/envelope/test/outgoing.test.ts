@@ -48,9 +48,13 @@ it.each([
   expect(() => toWireEvent(pair)).toThrow(expect.objectContaining({ name: 'EnvelopeError', code }));
 });
 
-it("a pair is refused if its data isn't written as an object", () => {
-  const event = { ...pairWith({}).event, data: new Date() as never };
-  expect(() => toWireEvent({ event, json: JSON.stringify(event) })).toThrow(/must be an object/);
+it("a pair's data is judged by what its toJSON writes", () => {
+  const check = (data: object) => () => {
+    const event = { ...pairWith({}).event, data: data as never };
+    toWireEvent({ event, json: JSON.stringify(event) });
+  };
+  expect(check(new Date())).toThrow(/must be an object/);
+  expect(check({ toJSON: () => ({ order: 7 }) })).not.toThrow();
 });
 
 it.each([
