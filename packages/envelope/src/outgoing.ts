@@ -4,7 +4,7 @@
 import { ignoreErrors, isObject } from '@aepkit/utils';
 
 import { EnvelopeError } from './errors.js';
-import { type AepEvent, isWireEvent, type WireEvent } from './event.js';
+import { isWireEvent, type WireEvent } from './event.js';
 import type { OutgoingEvent } from './event-input.js';
 import { oneLine, parseEvent, parseStored } from './parse-event.js';
 import type { ParseOptions } from './parse-json.js';
@@ -98,15 +98,12 @@ function isConsistent(item: StoredWireEvent): boolean {
   const isStored = ignoreErrors(() => item.isStored?.()) === true;
   // Fast path: `JSON.stringify` writes no duplicate members, so only the envelope can be wrong.
   const isSameText = ignoreErrors(() => JSON.stringify(event)) === json;
-  if (isSameText && (isStored || isValidAsWritten(event))) return true;
+  const isSound = isSameText && (isStored || envelopeIssue(event) === undefined);
+  // A `Date` as `data`, for example, is an object that's written as a string.
+  if (isSound && typeof event.data?.toJSON !== 'function') return true;
   // Another writer's spaces, escapes and large integers aren't a change.
   const parsed = isStored ? parseStored(json) : parseEvent(json, UNLIMITED).event;
-  return isSameText || ignoreErrors(() => isSameValue(parsed, event)) === true;
-}
-
-/** A `Date` as `data`, for example, is an object that's written as a string. */
-function isValidAsWritten(event: AepEvent): boolean {
-  return envelopeIssue(event) === undefined && typeof event.data?.toJSON !== 'function';
+  return isSound || ignoreErrors(() => isSameValue(parsed, event)) === true;
 }
 
 function isSameValue(parsed: unknown, value: unknown): boolean {

@@ -48,6 +48,11 @@ it.each([
   expect(() => toWireEvent(pair)).toThrow(expect.objectContaining({ name: 'EnvelopeError', code }));
 });
 
+it('a pair is refused if only its text is valid', () => {
+  const event = { ...pairWith({}).event, time: new Date() as never };
+  expect(() => toWireEvent({ event, json: JSON.stringify(event) })).toThrow(/disagree/);
+});
+
 it("a pair's data is judged by what its toJSON writes", () => {
   const check = (data: object) => () => {
     const event = { ...pairWith({}).event, data: data as never };
