@@ -3,6 +3,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { reservePort, startNginx, startReceiver, tempDir } from '@aepkit/testkit';
+import { findInstalledNames } from '@aepkit/testkit/markdown';
 import { onTestFinished } from 'vitest';
 
 import { type createProject, ROOT, VERSIONS } from './project.js';
@@ -70,13 +71,15 @@ export async function buildApp({ run, write }: Project): Promise<void> {
     'npx -y create-next-app@16.4.3 . --yes --empty --no-eslint --skip-install --disable-git',
   );
   await run(`npm pkg set ${PINNED.map((pin) => `dependencies.${pin.join('=')}`).join(' ')}`);
-  // The script would first rebuild the workspace, which other tests are using.
-  const setup = blocks('sh')[0]!.replace(
-    /.* run pack:kit/,
-    'node "$ROOT/tools/scripts/pack-kit.mjs"',
-  );
-  await run(setup.replace('PATH/TO/aepkit', '"$ROOT"'));
-  await run('mv lib/scripted-model.js lib/copied-model.js');
+  // Install this checkout, even once the guide names the registry. `npm run pack:kit` would first
+  // rebuild the workspace, which other tests are using.
+  const setup = blocks('sh')[0]!;
+  const names = findInstalledNames(setup);
+  const isOurs = (name: string) => name.startsWith('@aepkit/');
+  await run(`node "$ROOT/tools/scripts/pack-kit.mjs" ${names.filter(isOurs).join(' ')}
+    npm install ./vendor/*/*.tgz ${names.filter((name) => !isOurs(name)).join(' ')}
+    ${setup.replace(/^npm (?:--prefix|install) .*/gm, '')}
+    mkdir -p lib && cp "$ROOT/docs/examples/support-chat/scripted-model.js" lib/copied-model.js`);
   // Many apps have a route that also matches the path of the WebSocket.
   const catchAll = 'export const GET = () => new Response(null, { status: 404 });';
   write({ ...FILES, ...PUPPETS, 'app/[...rest]/route.ts': catchAll });

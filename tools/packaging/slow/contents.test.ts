@@ -5,13 +5,14 @@ import { existsSync, readFileSync } from 'node:fs';
 import { isBuiltin } from 'node:module';
 import { join } from 'node:path';
 
+import { findInstalledNames } from '@aepkit/testkit/markdown';
 import { checkPackage, createPackageFromTarballData } from '@arethetypeswrong/core';
 import { publint } from 'publint';
 import semver from 'semver';
 import { describe, expect, inject, it } from 'vitest';
 
 import { installedFolder, tarballPath } from '../src/lab-paths.js';
-import { findInstalledNames, findPrograms } from '../src/readme.js';
+import { findPrograms } from '../src/readme.js';
 import { listFiles, readInstalledTree } from '../src/tarball.js';
 import { readOpening } from '../src/walkthrough.js';
 import { readManifest, readReadme } from '../src/workspace.js';

@@ -7,11 +7,11 @@ import { createDispatcher } from '@aepkit/client/control';
 import { createServer, type ServerOptions } from '@aepkit/server';
 import { launch } from '@aepkit/testkit';
 import { type Reply, startFakeOpenAi, TOKENS } from '@aepkit/testkit/fake-openai';
+import { findInstalledNames } from '@aepkit/testkit/markdown';
 import { beforeAll, describe, expect, inject, it, onTestFinished, vi } from 'vitest';
 
 import { installedFolder } from '../src/lab-paths.js';
 import { download } from '../src/pnpm.js';
-import { findInstalledNames } from '../src/readme.js';
 import { ROOT } from '../src/workspace.js';
 
 type AepEvent = Parameters<NonNullable<ServerOptions['onEvent']>>[0];

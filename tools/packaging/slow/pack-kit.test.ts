@@ -4,6 +4,7 @@ import { join } from 'node:path';
 
 import { launch, tempDir } from '@aepkit/testkit';
 import { REAL_HOME_ENV } from '@aepkit/testkit/home';
+import { findInstalledNames } from '@aepkit/testkit/markdown';
 import { needs } from '@aepkit/testkit/system';
 import { expect, inject, it, onTestFinished } from 'vitest';
 
@@ -34,8 +35,7 @@ it.each([
       retry(() => succeed('sh', ['-c', line], { cwd: folder, env: USER_ENV }));
     mkdirSync(before);
     writeFileSync(join(before, 'package.json'), '{}');
-    const names = /pack:kit (.*)/.exec(PAGE)![1]!.split(' ');
-    const printed = await succeed(node, [SCRIPT, ...names], {
+    const printed = await succeed(node, [SCRIPT, ...findInstalledNames(PAGE)], {
       cwd: ROOT,
       env: { ...REAL_HOME_ENV, INIT_CWD: before },
     });

@@ -16,7 +16,7 @@ describe.concurrent.each(withOutput)('the README of $name', (each) => {
   const readme = readReadme(each);
   const project = projectFolder(inject('lab'), each);
 
-  const lacksQuic = !hasQuic && readme.includes('build:quic');
+  const lacksQuic = !hasQuic && /weida:\/\/|from '@aepkit\/quic'/.test(readme);
 
   it('shows what its examples print', async ({ skip }) => {
     skip(lacksQuic, 'needs npm run build:quic');

@@ -2,11 +2,12 @@
 import { cpSync, existsSync, globSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
+import { findInstalledNames } from '@aepkit/testkit/markdown';
 import { transform } from 'esbuild';
 
 import { HONO_OF_PROGRAMS } from './hono.js';
 import { projectFolder, tarballPath } from './lab-paths.js';
-import { findInstalledNames, findPrograms } from './readme.js';
+import { findPrograms } from './readme.js';
 import { readOpening, readWalkthrough } from './walkthrough.js';
 import {
   type Published,

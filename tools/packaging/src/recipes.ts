@@ -2,7 +2,8 @@
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
-import { findInstalledNames } from './readme.js';
+import { findInstalledNames } from '@aepkit/testkit/markdown';
+
 import { readManifest, ROOT } from './workspace.js';
 
 const PAGE = readFileSync(join(ROOT, 'docs/kit/recipes.md'), 'utf8');

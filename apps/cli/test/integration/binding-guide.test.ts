@@ -1,10 +1,11 @@
 // Runs the binding that docs/kit/write-a-binding.md builds, from the files on that page.
 import { execFile } from 'node:child_process';
 import { mkdir, readFile, symlink, writeFile } from 'node:fs/promises';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { promisify } from 'node:util';
 
 import { tempDir } from '@aepkit/testkit';
+import { findInstalledNames } from '@aepkit/testkit/markdown';
 import { needs } from '@aepkit/testkit/system';
 import { afterAll, expect, it, onTestFinished } from 'vitest';
 
@@ -23,7 +24,7 @@ for (const [, name, code] of page.matchAll(/^```js\n\/\/ (\S+)\n([^]*?)^```$/gm)
 }
 const scope = project.file('node_modules/@aepkit');
 await mkdir(scope, { recursive: true });
-for (const name of /(?<=run pack:kit ).*/.exec(page)![0].split(' ')) {
+for (const name of findInstalledNames(page).map((each) => basename(each))) {
   const folder = name === 'conformance' ? name : `packages/${name}`;
   await symlink(join(ROOT, folder), join(scope, name), 'junction');
 }

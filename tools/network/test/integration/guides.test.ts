@@ -24,18 +24,22 @@ const READ_EXPORT = `
   }
   await nats.close();`;
 
-/** Creates a folder that serves as both the clone and the reader's project. */
+/** Creates the reader's project, in which this checkout is already installed. */
 async function createReader() {
   const dir = await tempDir();
   onTestFinished(dir.remove);
-  await Promise.all(['bin', 'node_modules'].map((name) => mkdir(dir.file(name))));
+  const settings = process.platform === 'darwin' ? 'Library/Application Support' : '.config';
   const links = {
     'bin/aep': AEP,
-    packages: join(ROOT, 'packages'),
+    // Plugins are looked up beside the settings file.
+    [`${settings}/aepkit/node_modules/@aepkit`]: join(ROOT, 'packages'),
     'node_modules/@aepkit': join(ROOT, 'packages'),
     'node_modules/@nats-io': join(ROOT, 'packages/log-nats/node_modules/@nats-io'),
   };
-  for (const [name, target] of Object.entries(links)) await symlink(target, dir.file(name));
+  for (const [name, target] of Object.entries(links)) {
+    await mkdir(dirname(dir.file(name)), { recursive: true });
+    await symlink(target, dir.file(name));
+  }
   const PATH = [dir.file('bin'), dirname(process.execPath), process.env.PATH, '/usr/sbin'];
 
   const ports = new Map<string, number>();
@@ -46,14 +50,16 @@ async function createReader() {
     return text.replace(PORTS, (port) => String(ports.get(port)));
   }
 
-  /** Returns the code blocks that follow a heading, by language. */
+  /** Returns the code blocks that follow a heading, by language, without their install lines. */
   async function read(page: string, heading = '# ') {
     const text = await withPorts(await readFile(join(ROOT, 'docs/kit', page), 'utf8'));
     const blocks = [...text.slice(text.indexOf(heading)).matchAll(/^( *)```(\w+)\n([^]*?)```$/gm)];
     const code = (language: string) =>
       blocks
         .filter((block) => block[2] === language)
-        .map(([, indent = '', , lines = '']) => lines.replace(new RegExp(`^${indent}`, 'gm'), ''));
+        .map(([, indent = '', , lines = '']) =>
+          lines.replace(new RegExp(`^${indent}(?:npm .*)?`, 'gm'), ''),
+        );
     return { sh: code('sh'), js: code('js'), nginx: code('nginx'), text: code('text') };
   }
 

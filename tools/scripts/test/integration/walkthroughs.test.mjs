@@ -54,6 +54,20 @@ async function createWorkspace() {
   return { folder: home.path, variables: [`HOME=${home.path}`, `PATH=${PATH}`] };
 }
 
+/** Creates a folder that is both a built clone, and a project that has installed this checkout. */
+async function createProject() {
+  const { folder } = await createWorkspace();
+  await symlink(join(ROOT, 'node_modules'), join(folder, 'node_modules'));
+  await cp(join(folder, 'events.jsonl'), join(folder, 'docs/examples/events.jsonl'));
+  return folder;
+}
+
+/** Once they're released, pages get `aep` from the registry. A test has to run this checkout's. */
+const withoutRegistry = (page) =>
+  page
+    .replace("alias aep='npx @aepkit/cli'", 'export PATH="$PATH:$PWD/node_modules/.bin"')
+    .replace(/^npm install .*\n/gm, '');
+
 /** Runs the steps in order. Servers take a free port, which replaces theirs in later steps. */
 async function follow(steps, { folder, variables }) {
   const ports = new Map();
@@ -96,10 +110,10 @@ async function follow(steps, { folder, variables }) {
 }
 
 it.each(READERS)(
-  'every line of the README works in a clone, and each search twice, if %s runs it',
+  'every line of the README works, and each search twice, if %s runs it',
   async (_who, marks, mayRun) => {
     needsCurl();
-    const [addToPath, ...steps] = findSteps(await readPage('README.md'));
+    const [addToPath, ...steps] = findSteps(withoutRegistry(await readPage('README.md')));
     const start = { command: 'aep monitor --port 8787 &', output: 'monitor ready at …' };
     const searches = steps.filter(({ command }) => /^(?:aep tail|curl) /.test(command));
     const delivery = searches.find(({ command }) => command.includes('--delivery'));
@@ -107,9 +121,7 @@ it.each(READERS)(
       command: `${delivery.command} --state cursor.json`,
       output: `…\n1 Event acknowledged, up to cursor ${cursor}…`,
     }));
-    const { folder } = await createWorkspace();
-    await symlink(join(ROOT, 'node_modules'), join(folder, 'node_modules'));
-    await cp(join(folder, 'events.jsonl'), join(folder, 'docs/examples/events.jsonl'));
+    const folder = await createProject();
     await follow([addToPath, start, ...steps, ...searches, ...resumes.filter(mayRun)], {
       folder,
       variables: [`HOME=${folder}`, `PATH=${SYSTEM_PATH}`, ...marks],
@@ -160,12 +172,12 @@ it.each([
   await follow(steps, workspace);
 });
 
-it("the tour's first lines provide the clone's aep and the sample Events", async () => {
-  const [setup] = codeBlocks(await readPage('docs/kit/tour.md'), 'sh');
-  const { folder } = await createWorkspace();
+it("the tour's first lines provide aep and the sample Events", async () => {
+  const [setup] = codeBlocks(withoutRegistry(await readPage('docs/kit/tour.md')), 'sh');
+  const folder = await createProject();
   const { stdout } = await launch('sh', {
     args: ['-ec', `${setup}aep validate events.jsonl 2>&1`],
-    cwd: ROOT,
+    cwd: folder,
     env: { PATH: SYSTEM_PATH, TMPDIR: folder },
   }).exit;
   expect(stdout).toContain('3 Events, 0 errors');
