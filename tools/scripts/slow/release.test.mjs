@@ -1,8 +1,16 @@
 import { execFile, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import { cpSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import {
+  cpSync,
+  existsSync,
+  globSync,
+  mkdirSync,
+  readFileSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
 import { createServer } from 'node:http';
-import { basename, delimiter, join } from 'node:path';
+import { delimiter, join } from 'node:path';
 import { promisify } from 'node:util';
 
 import { tempDir } from '@aepkit/testkit';
@@ -12,10 +20,14 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 
 const ROOT = join(import.meta.dirname, '../../..');
 const PACK = join(ROOT, 'tools/scripts/pack-release.mjs');
+const VERSION = join(ROOT, 'tools/scripts/version-release.mjs');
 const PATH = [join(ROOT, 'node_modules/.bin'), process.env.PATH].join(delimiter);
 const REPOSITORY = 'https://github.com/example/aepkit';
 const SUMMARY = 'A change that only this test makes.';
 const OLD_ENTRY = '# @aepkit/cli\n\n## 0.0.1\n\nAn older change.\n';
+/** Matches a line that needs a clone, or says that nothing is released. */
+const BEFORE_RELEASE =
+  /.*(?:pack:kit [a-z]|# then run|\.tgz|--plugins \.\/packages|^npm (?:start|--prefix)|git pull|on npm yet|been released).*/gm;
 const hasPnpm = spawnSync('pnpm', ['--version']).status === 0;
 
 async function run(program, args, cwd, env = {}) {
@@ -45,12 +57,14 @@ async function readVersions(root) {
 
 /** Copies the built workspace with its pending changesets, but without the QUIC module. */
 async function copyWorkspace(target) {
-  const { packages } = await getPackages(ROOT);
-  const shared = ['package.json', 'pnpm-workspace.yaml', '.changeset', '.gitignore', 'LICENSE'];
-  const filter = (path) =>
-    !['node_modules', 'src', 'test', 'recordings', 'wasm'].includes(basename(path));
-  for (const path of [...shared, ...packages.map(({ relativeDir }) => relativeDir)]) {
-    cpSync(join(ROOT, path), join(target, path), { recursive: true, filter });
+  const sources = await run('git', ['ls-files', '-z', '-co', '--exclude-standard'], ROOT);
+  const packages = await readPublicPackages(ROOT);
+  const built = packages.flatMap(({ relativeDir, packageJson }) =>
+    packageJson.files.filter((name) => name !== 'wasm').map((name) => join(relativeDir, name)),
+  );
+  for (const path of [...sources.split('\0').filter(Boolean), ...built]) {
+    if (existsSync(join(ROOT, path)))
+      cpSync(join(ROOT, path), join(target, path), { recursive: true });
   }
 }
 
@@ -71,34 +85,67 @@ describe('a release in a copy of the workspace (needs pnpm in PATH)', () => {
   let folder;
   let workspace;
   let initialVersions;
+  let firstVersions;
+
+  /** Adds a changeset, and follows step 3 of docs/contributing/releasing.md. */
+  async function release(name, bump) {
+    const changeset = `---\n'${name}': ${bump}\n---\n\n${SUMMARY}\n`;
+    writeFileSync(join(workspace, '.changeset/of-the-test.md'), changeset);
+    await run(process.execPath, [VERSION], workspace);
+  }
+
+  const readPage = (page) => readFileSync(join(workspace, page), 'utf8');
 
   beforeAll(async () => {
     folder = await tempDir();
     workspace = folder.file('workspace');
     await copyWorkspace(workspace);
+    symlinkSync(join(ROOT, 'node_modules'), folder.file('node_modules'), 'junction');
     writeFileSync(join(workspace, 'apps/cli/CHANGELOG.md'), OLD_ENTRY);
 
     // No pending changeset can ask for more than a major version, so the result is always the same.
     initialVersions = await readVersions(workspace);
-    const changeset = `---\n'@aepkit/cli': major\n'@aepkit/envelope': major\n---\n\n${SUMMARY}\n`;
-    writeFileSync(join(workspace, '.changeset/of-the-test.md'), changeset);
-    await run('changeset', ['version'], workspace);
+    await release('@aepkit/cli', 'major');
+    firstVersions = await readVersions(workspace);
+    await release('@aepkit/redaction', 'patch');
   });
 
   afterAll(() => folder.remove());
 
-  it('a changeset for one package of each wing moves every published package', async () => {
-    const expected = Object.entries(initialVersions).map(([name, version]) => [
-      name,
-      `${Number.parseInt(version, 10) + 1}.0.0`,
-    ]);
-    expect(await readVersions(workspace)).toEqual(Object.fromEntries(expected));
+  it('every published package gets the same version, and a fix in the kit releases aep', async () => {
+    const major = Number.parseInt(initialVersions['@aepkit/cli'], 10) + 1;
+    const distinct = (versions) => [...new Set(Object.values(versions))];
+    expect(distinct(firstVersions)).toEqual([`${major}.0.0`]);
+    expect(distinct(await readVersions(workspace))).toEqual([`${major}.0.1`]);
   });
 
   it('the changelog gets the new entry, and keeps the old ones', () => {
-    const changelog = readFileSync(join(workspace, 'apps/cli/CHANGELOG.md'), 'utf8');
-    expect(changelog).toContain(SUMMARY);
-    expect(changelog).toContain('An older change.');
+    expect(readPage('apps/cli/CHANGELOG.md')).toContain(SUMMARY);
+    expect(readPage('apps/cli/CHANGELOG.md')).toContain('An older change.');
+  });
+
+  it('the docs run, install and upgrade from the registry', async () => {
+    expect(readPage('README.md')).toMatch(/^npx @aepkit\/cli /m);
+    expect(readPage('docs/monitor/get-started.md')).toMatch(/^npx @aepkit\/cli@latest$/m);
+
+    const packages = await readPublicPackages(workspace);
+    const pages = [
+      ...globSync(['*.md', 'docs/{kit,monitor}/*.md'], { cwd: workspace }),
+      ...packages.map(({ relativeDir }) => join(relativeDir, 'README.md')),
+    ];
+    const stale = pages.flatMap((page) => readPage(page).match(BEFORE_RELEASE) ?? []);
+    expect(stale).toEqual([]);
+  });
+
+  it('the docs still pass their tests, and are formatted', async () => {
+    const config = folder.file('vitest.config.mjs');
+    writeFileSync(config, 'export default {};');
+    await run(
+      'vitest',
+      ['run', '--config', config, '--root', 'tools/scripts', 'test/docs'],
+      workspace,
+    );
+    await run('prettier', ['--check', '**/*.md'], workspace);
   });
 
   it('the release packs nothing without the QUIC module', async () => {
