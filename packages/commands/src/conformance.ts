@@ -70,7 +70,7 @@ async function conformance(
     context.say('aep: warning: other users of this machine can see --token. Prefer AEP_TOKEN');
   }
   const found = await findEndpoint(context, { ...flags, url });
-  const endpoint = { url: found.url, token: token ?? found.token };
+  const endpoint = { url: found.url, token: token ?? (await found.getAddress()).token };
   const timeoutMs = timeout * 1000;
 
   const checks: CheckResult[] = [];
@@ -84,6 +84,8 @@ async function conformance(
     checks.push(check);
     counts[check.result] += 1;
     if (json !== true) await context.print(formatResult(check));
+    // The checks keep the token, so they must not outlast the user's own server.
+    await found.getAddress();
   }
 
   await context.print(

@@ -37,6 +37,8 @@ export class Context {
   exitCode = 0;
   /** The user's own collector or monitor. Without it, commands need `--url` or `AEP_URL`. */
   readonly local: LocalServer | undefined;
+  /** Where this command has found the user's own server. Once it stops, these get no token. */
+  readonly ownOrigins = new Set<string>();
   readonly host: Host;
   readonly #reported = new BoundedMap<true>(MAX_REPORTED);
   readonly #interruption = new AbortController();

@@ -28,6 +28,7 @@ export {
 } from './command.js';
 export { Context, type Host } from './context.js';
 export {
+  type Address,
   type Endpoint,
   type EndpointFlags,
   findEndpoint,

@@ -72,13 +72,15 @@ export async function openLink(
     createId: () => id ?? createId(),
   });
   const opened = Promise.withResolvers<SocketStatus>();
-  const isLocalServer = (await context.local?.findOwner(endpoint.url)) !== undefined;
-  const client = connect(endpoint.url, {
-    token: endpoint.token,
+  const client = connect(endpoint.getAddress, {
     role: 'consumer',
     onStatus(status) {
       opened.resolve(status);
-      if (isLocalServer && status.type === 'closed') closeIfStopped().catch(() => undefined);
+      if (status.type !== 'closed') return;
+      endpoint
+        .getAddress()
+        .catch(stop)
+        .catch(() => undefined);
     },
     onRejected: (frame) => {
       dispatcher.refused(frame);
@@ -129,9 +131,7 @@ export async function openLink(
     }
   }
 
-  /** Once the server has stopped, a reconnect could reach another user on its port. */
-  async function closeIfStopped(): Promise<void> {
-    if ((await context.local?.findOwner(endpoint.url)) !== undefined) return;
+  async function stop(): Promise<void> {
     onStopped?.();
     subscription.close();
     await client.close();
@@ -200,7 +200,7 @@ export async function* storedEvents(
   endpoint: Endpoint,
   filter: object,
 ): AsyncGenerator<WireEvent> {
-  const subscription = connectHttp(endpoint.url, { token: endpoint.token }).subscribe({
+  const subscription = connectHttp(endpoint.getAddress).subscribe({
     filter: JSON.stringify(filter),
     from: 'all',
     live: false,

@@ -83,10 +83,10 @@ export class Destination {
   }
 
   async #connect(): Promise<Client> {
-    const { url, token, findAgain } = this.#endpoint;
+    const { url, getAddress, findAgain } = this.#endpoint;
     const options = { maxAttempts: MAX_ATTEMPTS };
     if (isWeida(url)) return await connectWeida(url, this.#flags.key, options);
-    return connect(findAgain ?? url, { ...options, token });
+    return connect(findAgain ?? getAddress, options);
   }
 
   #formatError(error: ClientError): string {

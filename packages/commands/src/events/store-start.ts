@@ -1,6 +1,6 @@
 import { bearer, responseText } from '@aepkit/utils/http';
 
-import type { Endpoint } from '../endpoint.js';
+import type { Address } from '../endpoint.js';
 import { formatTime } from '../time.js';
 
 const GAUGE = /^aep_store_start_time_seconds (\d{1,11}(?:\.\d+)?)$/m;
@@ -12,7 +12,7 @@ const MAX_METRICS_BYTES = 1_048_576;
  * tell: it may not be ours, and it refuses its metrics to a token that can't read every session.
  */
 export async function describeLateStart(
-  { url, token }: Endpoint,
+  { url, token }: Address,
   since: number,
   signal: AbortSignal,
 ): Promise<string | undefined> {

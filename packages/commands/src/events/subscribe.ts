@@ -99,8 +99,8 @@ async function* subscribeByModel(
 }
 
 /** Returns the arguments for either client's `connect`. */
-function toTarget({ url, token, findAgain }: Endpoint) {
-  return [findAgain ?? url, findAgain === undefined ? { token } : OWN_SERVER] as const;
+function toTarget({ getAddress, findAgain }: Endpoint) {
+  return [findAgain ?? getAddress, findAgain === undefined ? {} : OWN_SERVER] as const;
 }
 
 function notServedError(url: string): CliError {

@@ -8,7 +8,7 @@ import { errorMessage } from '@aepkit/utils';
 
 import { UsageError } from '../command.js';
 import type { Context } from '../context.js';
-import { type Endpoint, type EndpointFlags, findEndpoint } from '../endpoint.js';
+import { type Endpoint, type EndpointFlags, findEndpoint, fixedEndpoint } from '../endpoint.js';
 
 /** The `--url` help for commands that also support weida. */
 export const EVENTS_URL_HELP =
@@ -41,7 +41,7 @@ export async function findEventsEndpoint(
     throw new UsageError('--key needs a weida:// address in --url');
   }
   if (url === undefined || !isWeida(url)) return await findEndpoint(context, flags);
-  return { url: url.includes('://') ? url : resolve(url), token: undefined };
+  return fixedEndpoint({ url: url.includes('://') ? url : resolve(url), token: undefined });
 }
 
 /** Creates a weida client, reporting a bad address or key file as a usage error. */

@@ -28,8 +28,9 @@ export async function createPageAddress(
   context: MonitorContext,
   { phone, ...flags }: EndpointFlags & { readonly phone?: boolean },
 ): Promise<string> {
-  const { url, token } = await findEndpoint(context, flags);
-  const api = connect(context, { url, token }, { missing: "doesn't serve the page" });
+  const endpoint = await findEndpoint(context, flags);
+  const { url, token } = await endpoint.getAddress();
+  const api = connect(context, endpoint, { missing: "doesn't serve the page" });
   if (token === undefined) {
     // This request only checks that a monitor answers at `url`.
     await api.call('GET /api/sessions', { limit: 1 });

@@ -1,5 +1,6 @@
 // Sends requests to a monitor, and turns failures into messages for the terminal.
 import {
+  type Address,
   CliError,
   describeCause,
   describeResponse,
@@ -38,13 +39,15 @@ export class RequestError extends CliError {
 /** Returns a client for a monitor's API. Its calls reject with {@link RequestError}. */
 export function connect(
   context: MonitorContext,
-  { url, token }: Endpoint,
+  { url, getAddress }: Endpoint,
   { missing, timeoutMs }: ConnectOptions = {},
 ): Client<Routes, BufferedResponse> {
   return createClient<Routes, BufferedResponse>({
     url,
-    token,
-    fetch: (address, init) => nodeFetch(address, { ...init, timeoutMs }),
+    async fetch(address, init) {
+      const headers = { ...init.headers, ...bearer((await getAddress()).token) };
+      return await nodeFetch(address, { ...init, headers, timeoutMs });
+    },
     mapError: (error) => new RequestError(context, url, error, missing),
   });
 }
@@ -56,7 +59,7 @@ export function connect(
  */
 export async function request(
   context: MonitorContext,
-  { url, token }: Endpoint,
+  { url, token }: Address,
   path: string,
   { method = 'GET', timeoutMs }: { readonly method?: string; readonly timeoutMs: number },
 ): Promise<unknown> {

@@ -14,8 +14,9 @@ const OWN_URL = 'http://127.0.0.1:8787';
 const owner = (over: object = {}): string =>
   JSON.stringify({ url: 'http://127.0.0.1:8787', token: OWNER, pid: process.pid, ...over });
 
-function find(flags: EndpointFlags, env: Readonly<Record<string, string>>) {
-  return findEndpoint(createContext(createTestHost({ env })), flags);
+async function find(flags: EndpointFlags, env: Readonly<Record<string, string>>) {
+  const endpoint = await findEndpoint(createContext(createTestHost({ env })), flags);
+  return await endpoint.getAddress();
 }
 
 describe('findEndpoint', () => {
@@ -81,6 +82,11 @@ describe('findEndpoint', () => {
     },
   );
 
+  it('a malformed token is an error at once, rather than a failed lookup', async () => {
+    const context = createContext(createTestHost({ env: { AEP_TOKEN: 'a b' } }));
+    await expect(findEndpoint(context, { url: OWN_URL })).rejects.toThrow('visible ASCII');
+  });
+
   it("uses the owner's key for your own server, and AEP_TOKEN for others", async () => {
     await using home = await tempDir();
     await writeFile(home.file('owner-token'), owner(), { mode: 0o600 });
@@ -112,7 +118,9 @@ describe('findAgain', () => {
     const write = (over?: object) =>
       writeFile(home.file('owner-token'), owner(over), { mode: 0o600 });
     await write();
-    return { write, findAgain: (await find(flags, { AEP_DATA: home.path })).findAgain! };
+    const context = createContext(createTestHost({ env: { AEP_DATA: home.path } }));
+    const { getAddress, findAgain } = await findEndpoint(context, flags);
+    return { write, getAddress, findAgain: findAgain! };
   }
 
   it("a crashed server's token file stays stale when its pid is reused", async () => {
@@ -124,6 +132,12 @@ describe('findAgain', () => {
     }
     await write({ token: NEXT });
     expect(await findAgain()).toMatchObject({ token: NEXT });
+  });
+
+  it('getAddress fails after a restart, even if it never saw the server down', async () => {
+    const { write, getAddress } = await findOwn({});
+    await write({ token: NEXT });
+    await expect(getAddress()).rejects.toThrow('has stopped');
   });
 
   it('a command follows your server to another port, unless you named its URL', async () => {

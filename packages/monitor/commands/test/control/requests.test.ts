@@ -23,7 +23,8 @@ async function serve(routes: Parameters<typeof fakeApi>[0] = {}) {
     ...routes,
   });
   onTestFinished(() => api[Symbol.asyncDispose]());
-  return { url: `${api.url}/`, token: undefined };
+  const url = `${api.url}/`;
+  return { url, getAddress: () => Promise.resolve({ url, token: undefined }) };
 }
 
 async function decide(response: Failure) {
