@@ -300,6 +300,7 @@ export class Probe {
   /** Opens a WebSocket and sends nothing. */
   async socket({ header, query }: Credentials = { header: this.target.token }): Promise<Socket> {
     const url = this.url('socket', { access_token: query });
+    await this.target.beforeRequest?.();
     const socket = new Socket(url, { headers: bearer(header) }, this.target.timeoutMs);
     this.#sockets.push(socket);
     await socket.opened();
@@ -352,7 +353,7 @@ export class Probe {
   }
 
   /** Sends a GET, or a POST if there is a body. */
-  #fetch(
+  async #fetch(
     url: URL,
     options: RequestOptions & { readonly signal?: AbortSignal | undefined },
     body?: string,
@@ -361,6 +362,7 @@ export class Probe {
     const { header, query }: Credentials = credentials ?? { header: this.target.token };
     if (query !== undefined) url.searchParams.set('access_token', query);
     const method = body === undefined ? 'GET' : 'POST';
+    await this.target.beforeRequest?.();
     const response = fetch(url, {
       method,
       body: body ?? null,
@@ -369,7 +371,7 @@ export class Probe {
       signal: AbortSignal.any([signal, this.#abortController.signal]),
     });
     const subject = `the headers of the response to ${method} ${url.pathname}`;
-    return withTimeout(subject, this.target.timeoutMs, response);
+    return await withTimeout(subject, this.target.timeoutMs, response);
   }
 }
 

@@ -12,6 +12,11 @@ export interface Target {
   /** A check is skipped if it needs a token, or a scope that this one lacks. */
   readonly token?: string | undefined;
   /**
+   * Called before each request or connection. If it rejects, nothing is sent and the check fails,
+   * so it can keep the token from whoever took a stopped server's port.
+   */
+  readonly beforeRequest?: (() => Promise<unknown>) | undefined;
+  /**
    * Timeout per response, in milliseconds.
    *
    * @defaultValue 10_000

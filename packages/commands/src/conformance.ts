@@ -77,6 +77,7 @@ async function conformance(
   const counts = { passed: 0, warning: 0, failed: 0, skipped: 0 };
   for await (const check of runChecks(context, {
     ...endpoint,
+    beforeRequest: found.getAddress,
     exhaust: exhaust === true,
     only,
     timeoutMs,
@@ -84,8 +85,6 @@ async function conformance(
     checks.push(check);
     counts[check.result] += 1;
     if (json !== true) await context.print(formatResult(check));
-    // The checks keep the token, so they must not outlast the user's own server.
-    await found.getAddress();
   }
 
   await context.print(

@@ -19,6 +19,7 @@ const BODY = JSON.stringify({
   now: 0,
   sessions: [{ sessionId: 1, session: 's', name: 's' }],
   agents: [],
+  endpoints: { events: 'events', stream: 'stream', socket: 'socket' },
   import: {
     state: 'running',
     files: 1,
@@ -136,11 +137,10 @@ it('a control link and a replay check that your relay is running before they con
   expect(heard.stranger).toEqual([]);
 });
 
-it('aep conformance ends with your server', async () => {
+it('aep conformance sends nothing more once your server has stopped, and still reports', async () => {
   const { aep, file } = await createHome();
-  const { url, stop } = await serve(file('owner-token'));
-  const command = aep.start(['conformance', url, '--timeout', '1']);
-  await command.output(/\n/);
-  stop();
-  expect((await command.exit).stderr).toContain('your server has stopped');
+  const { url, heard } = await serve(file('owner-token'), { last: '/stream' });
+  const { code, stdout } = await aep.run(['conformance', url, '--timeout', '1']);
+  expect(heard.stranger).toEqual([]);
+  expect([code, stdout]).toEqual([1, expect.stringMatching(/has stopped[^]*\d+ failed/)]);
 });
