@@ -64,9 +64,9 @@ afterAll(async () => {
 });
 
 /** Starts `aep mcp` as an agent does. */
-async function connect(folder: string): Promise<Client> {
+async function connect(folder: string, variables = {}): Promise<Client> {
   const client = new Client({ name: 'test', version: '1' });
-  const env = { HOME: home.path, AEP_PORT: monitor.port, CODEX_THREAD_ID: 't' };
+  const env = { HOME: home.path, AEP_PORT: monitor.port, CODEX_THREAD_ID: 't', ...variables };
   const program = { command: process.execPath, args: [bin, 'mcp'], cwd: home.file(folder), env };
   await client.connect(new StdioClientTransport({ ...program, stderr: 'ignore' }));
   clients.push(client);
@@ -203,6 +203,14 @@ it('only a person can widen the scope, and that counts immediately', async () =>
   await aep.run(['mcp', 'scope', 'all']);
   expect(await search()).toEqual(['in-shop2', 'in-shop']);
   await aep.run(['mcp', 'scope', 'project']);
+});
+
+it('a monitor that stopped before the first call is not mistaken for whoever has its port', async () => {
+  await using other = await tempDir();
+  const { url, process: running } = await startMonitor(aepIn(other.path));
+  const client = await connect('shop', { AEP_DATA: other.file(DATA), AEP_URL: url });
+  await running.stop();
+  expect((await call('list_sessions', {}, client)).text).toContain('your server has stopped');
 });
 
 it('aep resume prints the resume command, and both commands work without a monitor', async () => {

@@ -1,4 +1,5 @@
 import { EXAMPLE_AGENT } from '@aepkit/agents/example';
+import { findEndpoint } from '@aepkit/commands';
 import { Argument, Command } from '@commander-js/extra-typings';
 
 import { agentFolder, readAgentScope } from '../client/agent-scope.js';
@@ -18,6 +19,8 @@ export function mcpCommand(context: MonitorContext) {
     .action(async () => {
       // `aep help all` and completions load this file, and must not wait for the SDK.
       const { serveHistory } = await import('../mcp/index.js');
+      // The first call may be hours away, and by then a stranger could have the monitor's port.
+      if (!context.usesOwnServer()) await findEndpoint(context, {}).catch(() => undefined);
       // The server applies the scope itself.
       const client = new HistoryClient(context, {}).unlimited;
       serveHistory({
