@@ -11,12 +11,15 @@ import { mayBeSandboxed, SANDBOX_ADVICE } from './sandbox.js';
 
 /** Finds the user's server through their settings and its data folder. */
 export function findLocalServer(context: MonitorContext): LocalServer {
-  const getTokenFile = (): string => ownerTokenFile(context.settings().data);
+  // Every request looks the server up, so a typo saved to the settings must not end a long command.
+  let known: { data: string; port: number; hookSocket: string } | undefined;
+  const locate = () => (known ??= { ...context.settings(), hookSocket: context.hookSocket() });
+  const getTokenFile = (): string => ownerTokenFile(locate().data);
   return {
     ownerTokenFile: getTokenFile,
     async findOwner(url) {
-      const { data, port } = context.settings();
-      const socket = await socketState(context.hookSocket(), data);
+      const { data, port, hookSocket } = locate();
+      const socket = await socketState(hookSocket, data);
       // After a crash, the process id in the file may belong to another program by now.
       if (socket === 'abandoned') return undefined;
       // A sandbox can hide the process, but only the user can have opened that socket.
@@ -32,8 +35,7 @@ export function findLocalServer(context: MonitorContext): LocalServer {
       if (findRunningAgent() !== undefined) return undefined;
       return (await proveOwner(file, { url, fetch: nodeFetch }))?.token;
     },
-    hasHistory: async () =>
-      (await findRunningServer(context.settings().data))?.isCollector !== true,
+    hasHistory: async () => (await findRunningServer(locate().data))?.isCollector !== true,
     unreachableAdvice: () =>
       mayBeSandboxed(context)
         ? SANDBOX_ADVICE

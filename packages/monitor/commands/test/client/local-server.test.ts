@@ -140,6 +140,16 @@ describe('findAgain', () => {
     await expect(getAddress()).rejects.toThrow('has stopped');
   });
 
+  it("a typo in the settings doesn't affect a command that has already found its server", async () => {
+    await using home = await tempDir();
+    await writeFile(home.file('owner-token'), owner(), { mode: 0o600 });
+    await writeFile(home.file('config.toml'), '', { mode: 0o600 });
+    const env = { AEP_DATA: home.path, AEP_CONFIG: home.file('config.toml') };
+    const { getAddress } = await findEndpoint(createContext(createTestHost({ env })), {});
+    await writeFile(home.file('config.toml'), 'port = =');
+    expect(await getAddress()).toMatchObject({ token: OWNER });
+  });
+
   it('a command follows your server to another port, unless you named its URL', async () => {
     const moved = { url: 'http://127.0.0.1:9/', token: NEXT };
     const [found, named] = [await findOwn({}), await findOwn({ url: OWN_URL })];
