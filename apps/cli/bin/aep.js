@@ -20,8 +20,10 @@ if (isHook) {
 } else {
   const { createRequire, enableCompileCache } = process.getBuiltinModule('node:module');
   // Not in the default folder: other users can write there, and the cache would remain after an
-  // uninstall. Node ignores a read-only folder.
-  enableCompileCache(`${import.meta.dirname}/../node_modules/.cache`);
+  // uninstall. Node ignores a read-only folder. npx would see a change, and ask to install again.
+  if (!import.meta.dirname.includes('_npx')) {
+    enableCompileCache(`${import.meta.dirname}/../node_modules/.cache`);
+  }
   const load = createRequire(import.meta.url);
   if (command === '--version') process.stdout.write(`${load('../package.json').version}\n`);
   else load('../dist/main.js');

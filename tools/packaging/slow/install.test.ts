@@ -57,6 +57,13 @@ it('npx installs one package of at most 35 MB', { timeout: 120_000 }, async ({ a
   expect(megabytes).toBeLessThan(35);
 });
 
+it("npx doesn't ask to install again after the first run", { timeout: 120_000 }, async () => {
+  const { options, npx } = await createUser('second run');
+  await npx('help');
+  const second = await command('npx', ['--no', '--', '@aepkit/cli', '--version'], options);
+  expect(second).toMatchObject({ code: 0 });
+});
+
 it('a plugin with its own copies of our packages loads', { timeout: 120_000 }, async () => {
   const { startMonitor } = await createUser('plugin');
   const plugin = findInstalled('@aepkit/binding-mqtt');
