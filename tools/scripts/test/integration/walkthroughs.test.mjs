@@ -62,12 +62,6 @@ async function createProject() {
   return folder;
 }
 
-/** Once they're released, pages get `aep` from the registry. A test has to run this checkout's. */
-const withoutRegistry = (page) =>
-  page
-    .replace("alias aep='npx @aepkit/cli'", 'export PATH="$PATH:$PWD/node_modules/.bin"')
-    .replace(/^npm install .*\n/gm, '');
-
 /** Runs the steps in order. Servers take a free port, which replaces theirs in later steps. */
 async function follow(steps, { folder, variables }) {
   const ports = new Map();
@@ -113,7 +107,7 @@ it.each(READERS)(
   'every line of the README works, and each search twice, if %s runs it',
   async (_who, marks, mayRun) => {
     needsCurl();
-    const [addToPath, ...steps] = findSteps(withoutRegistry(await readPage('README.md')));
+    const [addToPath, ...steps] = findSteps(await readPage('README.md'));
     const start = { command: 'aep monitor --port 8787 &', output: 'monitor ready at …' };
     const searches = steps.filter(({ command }) => /^(?:aep tail|curl) /.test(command));
     const delivery = searches.find(({ command }) => command.includes('--delivery'));
@@ -151,7 +145,8 @@ it("the collector's README puts its stored and new Events on a page", async () =
 it('the list of packages shows a program, and what it prints', async () => {
   const page = await readPage('docs/kit/packages.md');
   expect(codeBlocks(page, 'js')).toEqual([await readPage('docs/examples/failures.mjs')]);
-  await follow(findSteps(page), { folder: ROOT, variables: [`PATH=${SYSTEM_PATH}`] });
+  const folder = join(ROOT, 'docs/examples');
+  await follow(findSteps(page), { folder, variables: [`PATH=${SYSTEM_PATH}`] });
 });
 
 it.each([
@@ -173,10 +168,11 @@ it.each([
 });
 
 it("the tour's first lines provide aep and the sample Events", async () => {
-  const [setup] = codeBlocks(withoutRegistry(await readPage('docs/kit/tour.md')), 'sh');
+  const [setup] = codeBlocks(await readPage('docs/kit/tour.md'), 'sh');
   const folder = await createProject();
   const { stdout } = await launch('sh', {
-    args: ['-ec', `${setup}aep validate events.jsonl 2>&1`],
+    // After the first release, they install from the registry, which a test must not do.
+    args: ['-ec', `${setup.replace(/^npm install .*/m, '')}aep validate events.jsonl 2>&1`],
     cwd: folder,
     env: { PATH: SYSTEM_PATH, TMPDIR: folder },
   }).exit;
