@@ -11,7 +11,7 @@ import { mayBeSandboxed, SANDBOX_ADVICE } from './sandbox.js';
 
 /** Finds the user's server through their settings and its data folder. */
 export function findLocalServer(context: MonitorContext): LocalServer {
-  // Every request looks the server up, so a typo saved to the settings must not end a long command.
+  // Every request looks the server up, and a typo saved to the settings must not fail it.
   let known: { data: string; port: number; hookSocket: string } | undefined;
   const locate = () => (known ??= { ...context.settings(), hookSocket: context.hookSocket() });
   const getTokenFile = (): string => ownerTokenFile(locate().data);

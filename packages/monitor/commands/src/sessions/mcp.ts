@@ -1,11 +1,15 @@
 import { EXAMPLE_AGENT } from '@aepkit/agents/example';
 import { findEndpoint } from '@aepkit/commands';
+import { systemTimers, within } from '@aepkit/utils';
 import { Argument, Command } from '@commander-js/extra-typings';
 
 import { agentFolder, readAgentScope } from '../client/agent-scope.js';
 import { HistoryClient } from '../client/history-client.js';
 import type { MonitorContext } from '../context.js';
 import { readScope, saveScope } from '../mcp/scope.js';
+
+/** A suspended monitor must not delay the start, or the agent would give up on this server. */
+const LOOKUP_TIMEOUT_MS = 1000;
 
 export function mcpCommand(context: MonitorContext) {
   const command = new Command('mcp')
@@ -20,7 +24,10 @@ export function mcpCommand(context: MonitorContext) {
       // `aep help all` and completions load this file, and must not wait for the SDK.
       const { serveHistory } = await import('../mcp/index.js');
       // The first call may be hours away, and by then a stranger could have the monitor's port.
-      if (!context.usesOwnServer()) await findEndpoint(context, {}).catch(() => undefined);
+      if (!context.usesOwnServer()) {
+        const lookup = findEndpoint(context, {}).catch(() => undefined);
+        await within(systemTimers, LOOKUP_TIMEOUT_MS, lookup);
+      }
       // The server applies the scope itself.
       const client = new HistoryClient(context, {}).unlimited;
       serveHistory({
