@@ -63,8 +63,9 @@ async function copyWorkspace(target) {
     packageJson.files.filter((name) => name !== 'wasm').map((name) => join(relativeDir, name)),
   );
   for (const path of [...sources.split('\0').filter(Boolean), ...built]) {
-    if (existsSync(join(ROOT, path)))
+    if (existsSync(join(ROOT, path))) {
       cpSync(join(ROOT, path), join(target, path), { recursive: true });
+    }
   }
 }
 
