@@ -13,7 +13,10 @@ import { mayBeSandboxed, SANDBOX_ADVICE } from './sandbox.js';
 export function findLocalServer(context: MonitorContext): LocalServer {
   // Every request looks the server up, and a typo saved to the settings must not fail it.
   let known: { data: string; port: number; hookSocket: string } | undefined;
-  const locate = () => (known ??= { ...context.settings(), hookSocket: context.hookSocket() });
+  function locate() {
+    known ??= { ...context.settings(), hookSocket: context.hookSocket() };
+    return known;
+  }
   const getTokenFile = (): string => ownerTokenFile(locate().data);
   return {
     ownerTokenFile: getTokenFile,
