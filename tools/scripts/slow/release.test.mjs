@@ -57,7 +57,9 @@ async function readVersions(root) {
 
 /** Copies the built workspace with its pending changesets, but without the QUIC module. */
 async function copyWorkspace(target) {
-  const sources = await run('git', ['ls-files', '-z', '-co', '--exclude-standard'], ROOT);
+  // In a container, the clone belongs to another user.
+  const list = ['-c', 'safe.directory=*', 'ls-files', '-z', '-co', '--exclude-standard'];
+  const sources = await run('git', list, ROOT);
   const packages = await readPublicPackages(ROOT);
   const built = packages.flatMap(({ relativeDir, packageJson }) =>
     packageJson.files.filter((name) => name !== 'wasm').map((name) => join(relativeDir, name)),
