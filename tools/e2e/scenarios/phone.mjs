@@ -42,14 +42,19 @@ async function allowFromPush(t, phone, service) {
   await t.dialog();
   const findPush = () => service.pushes.find(({ text }) => text.includes('needs you'));
   if (!(await t.expect('a push for the prompt', () => findPush() !== undefined, true))) return;
-  await phone.deliver(findPush());
   // The agent may or may not have named its session by now.
   const shown = {
     title: /^(?:shop|Some work) needs you$/,
     body: /^Claude Code (?:in shop )?wants to run a command\.$/,
     url: /^https:.*\/s\/\d+$/,
   };
-  await t.expect('notifications on the phone', phone.notifications, [shown]);
+  // On a busy machine, Chromium can lose one. A push with the same tag replaces the one before it.
+  const deliverUntilShown = async () => {
+    const notifications = await phone.notifications();
+    if (notifications.length === 0) await phone.deliver(findPush());
+    return notifications;
+  };
+  await t.expect('notifications on the phone', deliverUntilShown, [shown]);
 
   // DevTools cannot tap a notification, so this opens its address.
   await phone.page.goto(JSON.parse(findPush().text).url);
