@@ -1,14 +1,14 @@
 // What happens as a shared log grows: PostgreSQL as it fills, and JetStream with more collectors,
-// with more partitions and without its leader. Neither engine waits for its disk, since NATS 2.9
-// can't.
-// It needs Linux, PostgreSQL and nats-server.
+// with more partitions and without its leader. Neither engine waits for its disk, since NATS doesn't
+// by default.
+// It needs Linux, PostgreSQL and nats-server 2.10.27 or later.
 //
 //   node tools/bench/scale.bench.mjs [full] [commits] [partitions] [failover]
 import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 
 import { args, median, openBench, size } from '@aepkit/bench-kit';
-import { hasNats, startNats } from '@aepkit/testkit/nats';
+import { hasCurrentNats, startNats } from '@aepkit/testkit/nats';
 import { hasPostgres, startPostgres } from '@aepkit/testkit/postgres';
 
 import { eventText } from './lib/events.mjs';
@@ -261,9 +261,9 @@ const PARTS = {
   partitions: measurePartitions,
   failover: measureFailover,
 };
-if (process.platform === 'linux' && hasPostgres && hasNats) {
+if (process.platform === 'linux' && hasPostgres && hasCurrentNats) {
   for (const name of args.length > 0 ? args : Object.keys(PARTS)) await PARTS[name]();
 } else {
-  bench.say('this needs Linux, PostgreSQL and nats-server');
+  bench.say('this needs Linux, PostgreSQL and nats-server 2.10.27 or later');
 }
 bench.done();

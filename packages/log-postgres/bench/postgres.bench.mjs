@@ -2,7 +2,7 @@
 // and how long appends wait during retention and after a silent failover.
 import { median, openBench, size } from '@aepkit/bench-kit';
 import { buildSession, buildWire } from '@aepkit/testkit';
-import { blackholeProxy, hasPostgres, startPostgres } from '@aepkit/testkit/postgres';
+import { failoverProxy, hasPostgres, startPostgres } from '@aepkit/testkit/postgres';
 
 import { openPostgresLog } from '../dist/index.js';
 
@@ -90,7 +90,7 @@ async function measure({ url, password }) {
   await commands(log, other);
   await Promise.all([log.close(), other.close()]);
 
-  const proxy = await blackholeProxy(url);
+  const proxy = await failoverProxy(url);
   const expiring = await open({ url: proxy.url, retentionMs: 1000 });
   await retention(expiring);
   await silence(expiring, proxy);

@@ -7,12 +7,12 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 
 import { hasChromium } from '@aepkit/testkit/browser';
-import { hasNats } from '@aepkit/testkit/nats';
+import { hasCurrentNats } from '@aepkit/testkit/nats';
 import { hasPostgres } from '@aepkit/testkit/postgres';
 import { afterAll, describe, expect, it } from 'vitest';
 
 const RUN = join(import.meta.dirname, '../run.mjs');
-const CAN_SCALE = process.platform === 'linux' && hasPostgres && hasNats;
+const CAN_SCALE = process.platform === 'linux' && hasPostgres && hasCurrentNats;
 const HAS_QUIC = existsSync(join(import.meta.dirname, '../../../packages/quic/wasm/quinn.wasm'));
 /** Benchmarks that have no rows on this machine. */
 const IDLE = [

@@ -1,7 +1,6 @@
 import { seedOfTheDay } from '@aepkit/testkit';
-import { beforeEach, expect, it } from 'vitest';
+import { expect, it } from 'vitest';
 
-import { hasClusters, NO_CLUSTERS } from '../test/integration/cluster.js';
 import { FLAWLESS, runFaults } from '../test/integration/faults.js';
 
 // A seed decides the order and timing of the faults, and every run has all of them.
@@ -13,8 +12,6 @@ const RUNS = [
   ['JetStream collector', seedOfTheDay()],
 ] as const;
 const SLOW = { timeout: 300_000 };
-
-beforeEach(({ skip }) => skip(!hasClusters, NO_CLUSTERS));
 
 it.each(RUNS)(
   'two %ss keep every promise through the faults of seed %i',

@@ -7,6 +7,7 @@ export { describeHookEvents } from './hook-events.js';
 export { needsNginx, startNginx } from './nginx.js';
 export { reservePort } from './ports.js';
 export { launch, launchNode, tempDir } from './process.js';
+export { findProgram } from './programs.js';
 export { clientFrame, httpRequest, upgradeRequest } from './raw-requests.js';
 export { startReceiver } from './receiver.js';
 export { recordResponses } from './record-responses.js';

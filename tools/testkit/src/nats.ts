@@ -1,24 +1,31 @@
-import { type ChildProcess, spawn } from 'node:child_process';
+import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import { globSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { delimiter, join } from 'node:path';
+import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 
 import { reservePort } from './ports.js';
+import { findProgram } from './programs.js';
 
-const [PROGRAM] = globSync(
-  [...(process.env.PATH ?? '').split(delimiter), '/usr/sbin'].map((folder) =>
-    join(folder, 'nats-server'),
-  ),
-);
+const PROGRAM = findProgram('nats-server');
 const START_TIMEOUT_MS = 120_000;
 const MAX_OUTPUT_CHARS = 100_000;
 
 /** Whether `nats-server` is installed. */
 export const hasNats: boolean = PROGRAM !== undefined;
 /** Why a test is skipped without it. In CI, run the test anyway, so that it fails. */
-export const NEEDS_NATS = 'needs nats-server. On Debian: apt-get install nats-server';
+export const NEEDS_NATS =
+  'needs nats-server, and 2.10.27 or later for a cluster. Run: go install github.com/nats-io/nats-server/v2@latest';
+/** Whether it's new enough for our log to accept a cluster. */
+export const hasCurrentNats: boolean =
+  PROGRAM !== undefined &&
+  readVersion(PROGRAM).localeCompare('2.10.27', 'en', { numeric: true }) >= 0;
+
+function readVersion(program: string): string {
+  const { stdout } = spawnSync(program, ['--version'], { encoding: 'utf8' });
+  return /\d[\d.]+/.exec(stdout)?.[0] ?? '0';
+}
 
 export interface NatsOptions {
   /** @defaultValue 1 */

@@ -1,16 +1,13 @@
-import { spawnSync } from 'node:child_process';
 import { writeFile } from 'node:fs/promises';
 
 import { onTestFinished } from 'vitest';
 
 import { launch, type Launched } from './process.js';
+import { findProgram } from './programs.js';
 import { skipUnless } from './system.js';
 
-const findNginx = () =>
-  ['nginx', '/usr/sbin/nginx'].find((path) => spawnSync(path, ['-v']).status === 0);
-
 export function needsNginx(): void {
-  skipUnless(findNginx() !== undefined, 'needs nginx. On Debian: apt-get install nginx');
+  skipUnless(findProgram('nginx') !== undefined, 'needs nginx. On Debian: apt-get install nginx');
 }
 
 /** Serves these `location` blocks on loopback until the test ends. Its files go into `folder`. */
@@ -31,7 +28,9 @@ export async function startNginx(
       server { listen 127.0.0.1:${port}; ${locations} }
     }`,
   );
-  const nginx = launch(findNginx() ?? '', { args: ['-p', folder, '-c', `${folder}/nginx.conf`] });
+  const nginx = launch(findProgram('nginx') ?? '', {
+    args: ['-p', folder, '-c', `${folder}/nginx.conf`],
+  });
   onTestFinished(() => void nginx.child.kill('SIGKILL'));
   await nginx.output(/using the "\w+" event method/);
   return nginx;

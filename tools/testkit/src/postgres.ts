@@ -3,7 +3,6 @@ import { once } from 'node:events';
 import {
   appendFileSync,
   chownSync,
-  globSync,
   mkdtempSync,
   realpathSync,
   rmSync,
@@ -11,24 +10,17 @@ import {
 } from 'node:fs';
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
 import { tmpdir } from 'node:os';
-import { delimiter, dirname, join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { promisify } from 'node:util';
 
 import { reservePort } from './ports.js';
+import { findProgram } from './programs.js';
 import { selfSigned } from './self-signed.js';
 
 const run = promisify(execFile);
-const [INITDB] = globSync(
-  ['/usr/lib/postgresql/*/bin', ...(process.env.PATH ?? '').split(delimiter)].map((folder) =>
-    join(folder, 'initdb'),
-  ),
-).map((path) => realpathSync(path));
-const [PGBOUNCER] = globSync(
-  ['/usr/sbin', ...(process.env.PATH ?? '').split(delimiter)].map((folder) =>
-    join(folder, 'pgbouncer'),
-  ),
-);
+const INITDB = findProgram('initdb', '/usr/lib/postgresql/*/bin');
+const PGBOUNCER = findProgram('pgbouncer');
 /** PostgreSQL does not run as root. */
 const NOBODY = process.getuid?.() === 0 ? { uid: 65_534, gid: 65_534 } : undefined;
 const PASSWORD = 'a p@ss/word+%';
@@ -56,6 +48,10 @@ export interface PostgresServer {
   becomeStandby(): Promise<void>;
   /** Starts a standby that dials `port`, and makes commits wait for it. It ends with `remove`. */
   startStandby(port: number): Promise<void>;
+  /** Promotes that standby, and returns its port. This server stays up. */
+  promoteStandby(): Promise<number>;
+  /** Changes `default_transaction_read_only`, also for the connections that are open. */
+  setReadOnly(isReadOnly: boolean): Promise<void>;
   /** Starts PgBouncer in transaction mode, with further lines of its settings. */
   startPooler(more: string): Promise<AsyncDisposable & { port: number }>;
   /** Makes a copy that gets no later commits, like a standby that lags. */
@@ -92,6 +88,7 @@ export async function startPostgres({
   if (INITDB === undefined) {
     throw new Error('PostgreSQL is not installed. On Debian: apt-get install postgresql');
   }
+  const bin = dirname(realpathSync(INITDB));
   const cwd = mkdtempSync(join(tmpdir(), 'aepkit-postgres-'));
   if (NOBODY !== undefined) chownSync(cwd, NOBODY.uid, NOBODY.gid);
   const port = await reservePort();
@@ -106,11 +103,10 @@ export async function startPostgres({
       PGPASSWORD: PASSWORD,
     },
   };
-  const tool = (name: string, args: string) =>
-    run(join(dirname(INITDB), name), args.split(' '), options);
+  const tool = (name: string, args: string) => run(join(bin, name), args.split(' '), options);
   const sql = (database: string, ...statements: readonly string[]) =>
     run(
-      join(dirname(INITDB), 'psql'),
+      join(bin, 'psql'),
       [
         '-At',
         '-v',
@@ -123,7 +119,7 @@ export async function startPostgres({
     );
   const start = async (folder: string, at = port) => {
     const child = spawn(
-      join(dirname(INITDB), 'postgres'),
+      join(bin, 'postgres'),
       ['-D', folder, '-h', '127.0.0.1', '-p', String(at), '-k', '', `--fsync=${fsync}`],
       { ...options, stdio: 'ignore' },
     );
@@ -136,7 +132,7 @@ export async function startPostgres({
       child.kill(signal);
       await exit;
     };
-    return { folder, pid: child.pid!, stop };
+    return { folder, port: at, pid: child.pid!, stop };
   };
   const write = (name: string, text: string): string => {
     writeFileSync(join(cwd, name), text, { mode: 0o600 });
@@ -190,6 +186,17 @@ export async function startPostgres({
       const check = "SELECT 1 / count(*) FROM pg_stat_replication WHERE sync_state = 'sync'";
       await retry(() => sql('postgres', check));
     },
+    async promoteStandby() {
+      await tool('pg_ctl', 'promote -D standby');
+      return standby!.port;
+    },
+    async setReadOnly(isReadOnly: boolean) {
+      const name = 'default_transaction_read_only';
+      await sql('postgres', `ALTER SYSTEM SET ${name} = ${isReadOnly}`, 'SELECT pg_reload_conf()');
+      // Once a new connection has the value, the open ones have been signaled.
+      const check = `SELECT 1 / count(*) WHERE current_setting('${name}')::boolean = ${isReadOnly}`;
+      await retry(() => sql('postgres', check));
+    },
     async startPooler(more: string) {
       const poolerPort = await reservePort();
       const users = write('users', `"aepkit" "${PASSWORD}"\n`);
@@ -227,20 +234,22 @@ auth_type = scram-sha-256\nauth_file = ${users}\n${more}\n`;
   };
 }
 
-/** Result of {@link blackholeProxy}. */
-export interface BlackholeProxy extends AsyncDisposable {
+/** Result of {@link failoverProxy}. */
+export interface FailoverProxy extends AsyncDisposable {
   readonly url: string;
   /** Stops forwarding on the open connections without closing them. New ones work. */
   silence(): void;
+  /** Sends new connections to another port, like a host name that has moved. Open ones stay. */
+  moveTo(port: number): void;
 }
 
-/** Starts a proxy that imitates a failover in which the old server vanishes without a word. */
-export async function blackholeProxy(target: string): Promise<BlackholeProxy> {
+/** Starts a proxy that imitates a failover, in which the old server's connections stay open. */
+export async function failoverProxy(target: string): Promise<FailoverProxy> {
   const url = new URL(target);
-  const { port, hostname } = url;
+  let port = Number(url.port);
   const sockets: Socket[] = [];
   const proxy = createServer({ allowHalfOpen: true, noDelay: true }, (client) => {
-    const server = connect(Number(port), hostname).setNoDelay();
+    const server = connect(port, url.hostname).setNoDelay();
     for (const socket of [client, server]) sockets.push(socket.on('error', () => undefined));
     client.pipe(server).pipe(client);
   });
@@ -248,6 +257,9 @@ export async function blackholeProxy(target: string): Promise<BlackholeProxy> {
   url.port = String((proxy.address() as AddressInfo).port);
   return {
     url: url.href,
+    moveTo(next) {
+      port = next;
+    },
     silence() {
       for (const socket of sockets) socket.unpipe().resume();
     },

@@ -159,7 +159,7 @@ describe(
   { timeout: 180_000 * ROUNDS },
   () => {
     skipUnless(
-      hasPostgres || process.env.CI !== undefined,
+      hasPostgres || Boolean(process.env.CI),
       'needs PostgreSQL. On Debian: apt-get install postgresql',
     );
     beforeAll(async () => {

@@ -4,7 +4,7 @@ import type { WireEvent } from '@aepkit/envelope';
 import type { EventLog, Sender } from '@aepkit/hub';
 import { replayRemaining } from '@aepkit/hub/internal';
 import { buildWire, type EventOverrides } from '@aepkit/testkit';
-import { hasNats, type NatsCluster, NEEDS_NATS } from '@aepkit/testkit/nats';
+import { hasCurrentNats, hasNats, type NatsCluster, NEEDS_NATS } from '@aepkit/testkit/nats';
 import { skipUnless } from '@aepkit/testkit/system';
 import { jetstreamManager } from '@nats-io/jetstream';
 import { connect } from '@nats-io/transport-node';
@@ -16,7 +16,11 @@ export const PATIENT = { timeout: 60_000 };
 export const TOKEN = 'token-of-the-team-0123456789abcdefghijklmn';
 
 export function needsNats(): void {
-  skipUnless(hasNats || process.env.CI !== undefined, NEEDS_NATS);
+  skipUnless(hasNats || Boolean(process.env.CI), NEEDS_NATS);
+}
+
+export function needsCluster(): void {
+  skipUnless(hasCurrentNats || Boolean(process.env.CI), NEEDS_NATS);
 }
 
 /** A new stream, which `open` opens as one more process would. */

@@ -2,11 +2,10 @@
 import { mkdir, readFile, symlink, writeFile } from 'node:fs/promises';
 import { delimiter, dirname, join } from 'node:path';
 
-import { buildWire, launch, reservePort, tempDir } from '@aepkit/testkit';
-import { skipUnless } from '@aepkit/testkit/system';
+import { buildWire, launch, needsNginx, reservePort, tempDir } from '@aepkit/testkit';
 import { describe, expect, it, onTestFinished } from 'vitest';
 
-import { AEP, hasClusters, launchNginx, NO_CLUSTERS } from './cluster.js';
+import { AEP, launchNginx, needsNatsCluster } from './cluster.js';
 
 const ROOT = join(import.meta.dirname, '../../../..');
 const PORTS = /\b(?:422|622|900)\d\b/g;
@@ -101,7 +100,8 @@ async function createReader() {
 }
 
 describe('a guide', () => {
-  skipUnless(hasClusters, NO_CLUSTERS);
+  needsNatsCluster();
+  needsNginx();
 
   it('runs two replicas on JetStream, which pass the checks and outlive a collector', async () => {
     const { read, openTerminal, startServers, startNginx } = await createReader();
