@@ -49,12 +49,12 @@ interface Bookmark {
 }
 
 /**
- * Opens a log on NATS 2.9 or later, creating its streams if they're missing. Any number of
- * processes can share it.
+ * Opens a log on NATS, creating its streams if they're missing. Any number of processes can share
+ * it. A replicated stream needs NATS 2.10.27 or later, and a single server 2.9.
  *
- * @throws `LogError` `unavailable` if NATS fails, `newer-schema` if the stream belongs to another
- * program or a newer version, or `limit-unset` if `retentionMs` isn't set, and the stream has more
- * than the default.
+ * @throws `LogError` `unavailable` if NATS fails or is too old, `newer-schema` if the stream
+ * belongs to another program or a newer version, or `limit-unset` if `retentionMs` isn't set, and
+ * the stream has more than the default.
  * @throws TypeError or RangeError if an option is invalid.
  * @example
  * ```ts

@@ -57,3 +57,27 @@ it('signs in with a .creds file', async () => {
   await using log = await openNatsLog({ url: nats.url, credentials });
   expect(await log.append([wire('s', 0)])).toEqual(['admitted']);
 });
+
+const startAccount = (limits: string) =>
+  startNats({
+    config: `accounts { team { users: [{ user: ada, password: x }], jetstream { ${limits} } } }
+      no_auth_user: ada`,
+  });
+
+it.each([
+  ['requires stream sizes', 'max_file: 110000000, max_bytes_required: true'],
+  ['has little more room than the Events need', 'max_file: 101000000'],
+])('works in an account that %s', async (_, limits) => {
+  await using nats = await startAccount(limits);
+  const open = () => openNatsLog({ url: nats.url, maxBytes: 100_000_000 });
+  await using first = await open();
+  expect(await first.append([wire('s', 0)])).toEqual(['admitted']);
+  for (const place of ['here', 'there']) await first.setBookmark('link', place);
+  await using second = await open();
+  expect(await second.bookmark('link')).toBe('there');
+});
+
+it("asks for a size if the account requires one, and doesn't choose it", async () => {
+  await using nats = await startAccount('max_bytes_required: true');
+  await expect(openNatsLog({ url: nats.url })).rejects.toThrow('Set nats-max-mb');
+});

@@ -1,13 +1,38 @@
+import { once } from 'node:events';
+import { type AddressInfo, connect, createServer } from 'node:net';
+
 import { checkLog } from '@aepkit/conformance/log';
 import { type NatsCluster, startNats } from '@aepkit/testkit/nats';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 
 import { openNatsLog } from '../../src/index.js';
-import { administer, createStream, needsNats, readIds, sender, watchIds, wire } from './support.js';
+import {
+  administer,
+  createStream,
+  needsCluster,
+  readIds,
+  sender,
+  watchIds,
+  wire,
+} from './support.js';
+
+/** Returns the URL of a proxy through which a server claims to have another version. */
+async function poseAs(version: string, { members }: NatsCluster): Promise<string> {
+  const proxy = createServer((client) => {
+    const server = connect(members[0]!.port, '127.0.0.1').on('error', () => client.destroy());
+    client.on('error', () => server.destroy()).pipe(server);
+    server.setEncoding('latin1').on('data', (text: string) => {
+      client.write(text.replaceAll(/(?<=^INFO .*"version":")[^"]+/gm, version), 'latin1');
+    });
+  });
+  await once(proxy.listen(0, '127.0.0.1'), 'listening');
+  onTestFinished(() => void proxy.close());
+  return `nats://127.0.0.1:${(proxy.address() as AddressInfo).port}`;
+}
 
 describe('a cluster of three servers', () => {
   let nats: NatsCluster;
-  needsNats();
+  needsCluster();
   beforeAll(async () => {
     nats = await startNats({ servers: 3 });
   });
@@ -23,6 +48,35 @@ describe('a cluster of three servers', () => {
     for (const name of ['aepkit', 'aepkit_state']) {
       expect((await streams.info(name)).config.num_replicas).toBe(3);
     }
+  });
+
+  it.each(['2.9.25', '2.10.7', '2.10.26'])(
+    'neither creates nor opens a replicated stream on NATS %s',
+    async (version) => {
+      const stream = createStream(nats);
+      const url = `${await poseAs(version, nats)}/${stream.name}`;
+      const refusal = {
+        name: 'LogError',
+        message: expect.stringContaining('Install nats-server 2.10.27') as string,
+      };
+      await expect(stream.open({ url })).rejects.toMatchObject(refusal);
+      const { streams } = await administer(nats);
+      expect(String(await Array.fromAsync(streams.names()))).not.toContain(stream.name);
+
+      await stream.open();
+      await expect(stream.open({ url, replicas: 1 })).rejects.toMatchObject(refusal);
+    },
+  );
+
+  it.each([
+    ['2.9.25', 1],
+    ['2.10.27', 3],
+    ['2.11.0', 3],
+  ])('on NATS %s, creates and reopens a stream with replicas: %i', async (version, replicas) => {
+    const stream = createStream(nats);
+    const url = `${await poseAs(version, nats)}/${stream.name}`;
+    await (await stream.open({ url, replicas })).append([wire('s', 0)]);
+    expect(await readIds(await stream.open({ url }))).toEqual(['s-0']);
   });
 
   it('lets one process win each race for an id or a session', async () => {

@@ -8,6 +8,7 @@ import { describe, expect, it, vi } from 'vitest';
 import type { NatsLog } from '../../src/index.js';
 import {
   createStream,
+  needsCluster,
   needsNats,
   PATIENT,
   post,
@@ -59,6 +60,7 @@ describe('when servers fail', { timeout: 240_000 }, () => {
     ['the leader freezes', async (nats, stream) => (await nats.leader(stream)).freeze()],
     ['all servers are killed', restartAll],
   ])('nothing is lost or doubled if %s', async ([, fail]) => {
+    needsCluster();
     await using nats = await startNats({ servers: 3 });
     const stream = createStream(nats);
     await using a = await stream.open();
@@ -81,6 +83,7 @@ describe('when servers fail', { timeout: 240_000 }, () => {
   });
 
   it('senders get 503 with the reason until there is a quorum again', async () => {
+    needsCluster();
     await using nats = await startNats({ servers: 3 });
     await using events = await createStream(nats).open();
     await using aep = createServer({ token: TOKEN, events });
