@@ -7,7 +7,13 @@ import { openPostgresLog } from '../src/index.js';
 import { ReplicaKey } from '../src/replica-key.js';
 
 it.each([
-  ['postgres://me:hunter2@127.0.0.1/db', 'must not contain the password'],
+  ['postgres://me:hunter2@127.0.0.1:PORT/db', 'no database is listening'],
+  ['postgres://me:p@hunter2@127.0.0.1:PORT/db', 'no database is listening'],
+  ['postgres://127.0.0.1:PORT/db?user=me@example.com', 'no database is listening'],
+  ['postgres://me:p@hunter2#1@127.0.0.1/db', 'Percent-encode'],
+  ['postgres://me:p@hunter2?a=b@127.0.0.1/db', 'Percent-encode'],
+  ['postgres://me:@hunter2?1@127.0.0.1/db', 'Percent-encode'],
+  ['postgres://me:1/hunter2@127.0.0.1/db', 'Percent-encode'],
   ['postgres://me@127.0.0.1/db?password=hunter2', 'must not contain the password'],
   ['postgres://me:hunter2/@[', 'must have the form'],
   ['mysql://me:hunter2@127.0.0.1/db', 'must have the form'],

@@ -54,6 +54,13 @@ describe('a log on a hosted PostgreSQL (needs an installed server)', { timeout: 
     expect(await tryStore(asGuest)).toBe('stores');
   });
 
+  it('a URL can have the password, which the option overrides', async () => {
+    const withPassword = (text: string) => url.replace('@', `:${encodeURIComponent(text)}@`);
+    const log = await open({ url: withPassword(server.password), password: undefined });
+    expect(await log.append([buildWire()])).toEqual(['admitted']);
+    expect(await tryStore(withPassword('outdated'))).toBe('stores');
+  });
+
   it('only a wrong password points to the password', async () => {
     expect(await tryStore(url, 'wrong')).toContain('PGPASSWORD');
     for (const [address, remedy] of [
