@@ -16,10 +16,11 @@ export const DEFAULT_MAX_BYTES = 512 * MB;
 export const settings = {
   data: dataSettings.data,
   store: string({
+    connectionString: true,
     help: 'Where Events go: a folder, or a URL that several collectors can share, such as `postgres://aepkit@db.example/aepkit`. Plugins add schemes, such as `nats://`. The fallback is `events` in the data folder.',
   }),
   'store-password-file': string({
-    help: 'File containing the password for a `store` URL. PostgreSQL falls back to `PGPASSWORD`.',
+    help: 'File containing the password for a `store` URL. PostgreSQL falls back to the one in the URL, and then to `PGPASSWORD`.',
   }),
   'store-days': integer({
     defaultText: 'no limit for a folder, otherwise 7',

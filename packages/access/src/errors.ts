@@ -80,7 +80,8 @@ export function proofNeeded(): AccessError {
  * - `token-required`: other machines can reach the address, but there is no token.
  * - `tls-required`: other machines can reach the address, but neither `tls` nor
  *   `tlsTerminatedByProxy` is set.
- * - `invalid-url`: an entry of `publicUrls` is not an absolute `http(s)` URL.
+ * - `invalid-url`: an entry of `publicUrls` is not an `https` URL, or an `http` one on this
+ *   machine.
  * - `invalid-origin`: an entry of `allowedOrigins` is not a single origin.
  * - `invalid-name`: the name or person of a token is reserved, or does not have 1 to 64 characters
  *   of `A-Z a-z 0-9 . _ -`.

@@ -60,7 +60,7 @@ describe('an address that other machines can reach', () => {
     const host = '127.0.0.1';
     expect(configured({ host, publicUrls: ['https://aep.example'] })).toBe('token-required');
     expect(configured({ host, publicUrls: ['http://aep.example'], tokens: TOKENS })).toBe(
-      'tls-required',
+      'invalid-url',
     );
     expect(configured({ host, publicUrls: ['https://aep.example/base/'], tokens: TOKENS })).toBe(
       'fine',

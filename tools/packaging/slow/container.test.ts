@@ -1,5 +1,5 @@
 // Runs the steps of the Containerfile without an engine, with a folder in the place of `/`.
-import { cpSync, mkdirSync, readFileSync, rmSync } from 'node:fs';
+import { cpSync, mkdirSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { basename, delimiter, join } from 'node:path';
 
 import { buildWire, launch, tempDir } from '@aepkit/testkit';
@@ -54,10 +54,11 @@ it.each([
     const buildEnv = { TURBO_CACHE_DIR: join(ROOT, '.turbo/cache'), ...REAL_HOME_ENV };
     for (const step of [...read(builder, 'RUN'), ...read(stage, 'RUN')]) {
       // Only the image has the user "node".
-      const line = relocate(step).replace('-o node -g node', '');
+      const line = relocate(step).replace('-o node -g 0', '');
       await succeed('sh', ['-c', line], { cwd: source, env: buildEnv, timeoutMs: TIMEOUT_MS });
     }
     rmSync(source, { recursive: true });
+    expect(statSync(dir.file('data')).mode & 0o777).toBe(0o770);
 
     const variables = read(stage, 'ENV').flatMap((line) => relocate(line).split(' '));
     const env = {

@@ -1,6 +1,7 @@
 import { proveOwner, readOwnerToken } from '@aepkit/access/internal/owner-token';
 import { findRunningAgent } from '@aepkit/agents/running-agent';
 import type { LocalServer } from '@aepkit/commands';
+import { readVariable } from '@aepkit/config/internal';
 import { ownerTokenFile } from '@aepkit/history/storage/data-folder';
 import { findRunningServer, socketState } from '@aepkit/history/storage/running-server';
 import { nodeFetch } from '@aepkit/model/api/node';
@@ -28,7 +29,8 @@ export function findLocalServer(context: MonitorContext): LocalServer {
       // A sandbox can hide the process, but only the user can have opened that socket.
       const isRunning = socket === 'open' && mayBeSandboxed(context);
       const owner = await readOwnerToken(getTokenFile(), { ...defined({ url }), isRunning });
-      const mustMatchPort = url === undefined && context.getEnv('AEP_PORT') !== undefined;
+      const mustMatchPort =
+        url === undefined && readVariable(context.env, 'AEP_PORT') !== undefined;
       return mustMatchPort && URL.parse(owner?.url ?? '')?.port !== String(port)
         ? undefined
         : owner;

@@ -56,6 +56,14 @@ it('a URL that the person names is used', async () => {
   expect(requests).toBeGreaterThan(0);
 });
 
+it("a Kubernetes Service's AEP_PORT doesn't hide a monitor on another port", async () => {
+  await using other = await tempDir();
+  await using _running = await startMonitor(aepIn(other.path));
+  const inPod = aepIn(other.path, { AEP_PORT: 'tcp://10.96.0.7:8787' });
+  const args = ['emit', '--type', 'run.started', '--session', 's'];
+  expect(await inPod.run(args)).toMatchObject({ code: 0 });
+});
+
 it('aep inbox --watch ends with the monitor instead of reconnecting to its port', async () => {
   await using other = await tempDir();
   await using running = await startMonitor(aepIn(other.path));
