@@ -1,0 +1,95 @@
+# One collector that keeps its Events on a volume. An Ingress or a mesh has to handle TLS.
+# No real cluster has run this yet. See apps/collector/docs/reference.md#run-it-on-kubernetes
+#
+# Change the image and AEP_PUBLIC_URL, and then run:
+#   kubectl create secret generic aep-collector --from-file=aep/tokens
+#   kubectl apply -f deploy/kubernetes.yaml
+apiVersion: v1
+kind: Service
+metadata:
+  name: aep-collector
+spec:
+  selector:
+    app: aep-collector
+  ports:
+    - name: http
+      port: 8787
+---
+# A Deployment would start the new pod while the old one still holds the folder.
+apiVersion: apps/v1
+kind: StatefulSet
+metadata:
+  name: aep-collector
+spec:
+  # More than one needs PostgreSQL. Otherwise, each pod would have different Events.
+  replicas: 1
+  serviceName: aep-collector
+  selector:
+    matchLabels:
+      app: aep-collector
+  template:
+    metadata:
+      labels:
+        app: aep-collector
+    spec:
+      securityContext:
+        runAsNonRoot: true
+        fsGroup: 1000
+        fsGroupChangePolicy: OnRootMismatch
+        seccompProfile:
+          type: RuntimeDefault
+      containers:
+        - name: collector
+          # Build it from deploy/Containerfile, and push it to your own registry.
+          image: registry.example/aep-collector:1
+          env:
+            # Every name that clients use. Write https even if a mesh adds the TLS.
+            - name: AEP_PUBLIC_URL
+              value: https://aep.example,https://aep-collector
+            - name: AEP_TLS_PROXY
+              value: 'true'
+            - name: AEP_HOST
+              value: '::' # IPv4 and IPv6
+            - name: AEP_TOKEN_FILE
+              value: /secrets/tokens
+            - name: AEP_STORE_MB
+              value: '8000'
+          ports:
+            - name: http
+              containerPort: 8787
+          startupProbe:
+            httpGet: { path: /livez, port: http }
+            periodSeconds: 2
+            failureThreshold: 150
+          livenessProbe:
+            httpGet: { path: /livez, port: http }
+            timeoutSeconds: 6
+          readinessProbe:
+            httpGet: { path: /readyz, port: http }
+            timeoutSeconds: 6
+          resources:
+            requests: { cpu: 250m }
+            limits: { memory: 1Gi }
+          securityContext:
+            readOnlyRootFilesystem: true
+            allowPrivilegeEscalation: false
+            capabilities:
+              drop: [ALL]
+          volumeMounts:
+            - name: data
+              mountPath: /data
+            - name: secrets
+              mountPath: /secrets
+      volumes:
+        - name: secrets
+          secret:
+            secretName: aep-collector
+            defaultMode: 0440
+  volumeClaimTemplates:
+    # Use block storage. The folder's lock doesn't work on NFS.
+    - metadata:
+        name: data
+      spec:
+        accessModes: [ReadWriteOnce]
+        resources:
+          requests: { storage: 10Gi }
