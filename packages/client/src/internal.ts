@@ -1,4 +1,5 @@
 export { resolveTarget } from './address.js';
 export { closedError, rejectionError } from './errors.js';
+export { Backoff } from './resume/reconnector.js';
 export { RetryPolicy, type SendFailure } from './resume/retry-policy.js';
 export { Warnings } from './warnings.js';

@@ -30,6 +30,25 @@ const MAX_URGENT_BACKOFF_MS = 5000;
 
 export type ReconnectOptions = Optional<typeof BACKOFF>;
 
+/** Counts a connection's failures, and forgets them once an attempt has lasted long enough. */
+export class Backoff {
+  #failures = 0;
+  #attemptStartedAt = performance.now();
+
+  reset(): void {
+    this.#failures = 0;
+  }
+
+  /** Call this when an attempt ends. Returns the delay before the next one, in milliseconds. */
+  next(limits: { readonly minMs: number; readonly maxMs: number }, retryAfterMs?: number): number {
+    if (performance.now() - this.#attemptStartedAt >= STABLE_MS) this.reset();
+    const delayMs = backoffMs(this.#failures, limits, retryAfterMs);
+    this.#failures += 1;
+    this.#attemptStartedAt = performance.now() + delayMs;
+    return delayMs;
+  }
+}
+
 /** Reconnects with exponential backoff, which resets once a connection has proved useful. */
 export class Reconnector {
   /** The SSE `retry` field, which raises `minBackoffMs` for all later attempts. */
@@ -38,8 +57,7 @@ export class Reconnector {
   readonly #hasDefaults: boolean;
   readonly #connect: () => void;
   readonly #timers: Timers;
-  #failures = 0;
-  #attemptStartedAt = performance.now();
+  readonly #backoff = new Backoff();
   /** Set while an attempt is scheduled. */
   #next: { readonly cancel: () => void; readonly canSkip: boolean } | undefined;
 
@@ -58,7 +76,7 @@ export class Reconnector {
    * Resets the backoff. Call it once a connection proves useful, such as by delivering an Event.
    */
   reset(): void {
-    this.#failures = 0;
+    this.#backoff.reset();
   }
 
   /**
@@ -71,13 +89,10 @@ export class Reconnector {
     { isUrgent = false }: { readonly isUrgent?: boolean } = {},
   ): number {
     const { minBackoffMs, maxBackoffMs } = this.#options;
-    if (performance.now() - this.#attemptStartedAt >= STABLE_MS) this.reset();
     const minMs = Math.min(maxBackoffMs, Math.max(minBackoffMs, this.retryMs));
     const hurries = isUrgent && retryAfterMs === undefined && this.#hasDefaults && isPageVisible();
     const maxMs = hurries ? Math.max(minMs, MAX_URGENT_BACKOFF_MS) : maxBackoffMs;
-    const delayMs = backoffMs(this.#failures, { minMs, maxMs }, retryAfterMs);
-    this.#failures += 1;
-    this.#attemptStartedAt = performance.now() + delayMs;
+    const delayMs = this.#backoff.next({ minMs, maxMs }, retryAfterMs);
     const cancel = after(this.#timers, delayMs, () => this.#start());
     this.#next = { cancel, canSkip: retryAfterMs === undefined };
     return delayMs;
