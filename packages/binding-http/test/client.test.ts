@@ -90,3 +90,12 @@ it.each(['http://test/aep', 'http://test/', 'http://test//other'])(
     });
   },
 );
+
+it.each([
+  [401, 'Unauthorized', 'unauthorized'],
+  [401, '{"error":"expired"}', 'expired'],
+  [400, 'Bad Request', 'rejected'],
+])("an app's own %i with the body %s has the code %s", async (status, body, code) => {
+  const fetch = () => Promise.resolve(new Response(body, { status }));
+  await expect(discover('https://app.test', { fetch })).rejects.toMatchObject({ code, status });
+});

@@ -6,9 +6,9 @@ import type { EndpointResponse } from './transport.js';
 const MAX_QUOTED_CHARS = 1_000;
 
 /**
- * Thrown by a binding's client half if the endpoint refuses. `code` is the response's `error`, or
- * `rejected` if it has none. `code` and `message` are safe to print in a terminal, but `body` is
- * exactly what the endpoint sent.
+ * Thrown by a binding's client half if the endpoint refuses. `code` is the response's `error`.
+ * Without one, it's `unauthorized` for a 401, and otherwise `rejected`. `code` and `message` are
+ * safe to print in a terminal, but `body` is exactly what the endpoint sent.
  */
 export class ResponseError extends CodedError<string> implements EndpointResponse {
   override readonly name = 'ResponseError';
@@ -19,7 +19,7 @@ export class ResponseError extends CodedError<string> implements EndpointRespons
 
   constructor({ status, body, retryAfterMs }: EndpointResponse) {
     super(
-      quote(body, 'error') ?? 'rejected',
+      quote(body, 'error') ?? (status === 401 ? 'unauthorized' : 'rejected'),
       quote(body, 'detail') ?? `the endpoint responded with ${status}`,
     );
     this.status = status;

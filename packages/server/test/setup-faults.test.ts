@@ -1,3 +1,7 @@
+import { once } from 'node:events';
+import { createServer as createHttpServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
+
 import { connect } from '@aepkit/client';
 import { connect as connectHttp, discover } from '@aepkit/client/http';
 import { buildWire } from '@aepkit/testkit';
@@ -41,6 +45,26 @@ it('a refused origin is misconfigured for every client, and is printed once a mi
   await fetch(`${url}/stream`, options);
   expect(warnings).toHaveLength(2);
 });
+
+it.each(['Unauthorized', '{"error":"session expired"}', '{"error":"not-found"}'])(
+  "an app's own 401 is unauthorized for every client: %s",
+  async (body) => {
+    await using app = createHttpServer((_, response) => response.writeHead(401).end(body));
+    await once(app.listen(0, '127.0.0.1'), 'listening');
+    const url = `http://127.0.0.1:${(app.address() as AddressInfo).port}`;
+    await using socket = connect(url);
+    await using http = connectHttp(url);
+    for (const attempt of [
+      () => Array.fromAsync(socket.subscribe()),
+      () => Array.fromAsync(http.subscribe()),
+      () => socket.send(buildWire()),
+      () => http.send(buildWire()),
+      () => discover(url),
+    ]) {
+      await expect(attempt()).rejects.toMatchObject({ code: 'unauthorized', status: 401 });
+    }
+  },
+);
 
 it("a page's WebSocket at a server that takes no upgrades is printed, but an emitter's isn't", async () => {
   const warnings = watchConsole();

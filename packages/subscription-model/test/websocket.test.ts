@@ -2,6 +2,7 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 
+import { fakeRandom } from '@aepkit/testkit/fake-clock';
 import { afterEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { WebSocket } from 'ws';
 
@@ -65,6 +66,43 @@ describe('the client', () => {
     const items = client.subscribe().items();
     expect((await items.next()).value).toMatchObject({ type: 'closed', detail: 'not yet' });
     expect((await items.next()).value).toMatchObject({ type: 'open' });
+  });
+
+  it.each([
+    { quietMs: 30_000, delays: [50, 100, 50] },
+    { quietMs: 29_999, delays: [50, 100, 200] },
+  ])(
+    'the client backs off by $delays if its third connection lasts $quietMs ms',
+    async ({ quietMs, delays }) => {
+      const { producer, clock } = rig();
+      fakeRandom(0);
+      const connections: TextDuplex[] = [];
+      const url = await listen((duplex) => {
+        connections.push(duplex);
+        void runProducer(producer, duplex, { transport: 'websocket' });
+      });
+      await using client = connect(url, { minBackoffMs: 100 });
+      const items = client.subscribe().items();
+      let opening = items.next();
+      for (const retryInMs of delays) {
+        expect((await opening).value).toMatchObject({ type: 'open' });
+        if (connections.length === 3) await clock.advance(quietMs);
+        connections.at(-1)!.close();
+        expect((await items.next()).value).toMatchObject({ type: 'closed', retryInMs });
+        opening = items.next();
+        await clock.advance(retryInMs);
+      }
+    },
+  );
+
+  it.each([
+    [401, 'unauthorized'],
+    [400, 'rejected'],
+  ])("the client reports an app's own %i as %s", async (status, code) => {
+    await using server = createServer((_, response) => response.writeHead(status).end('No'));
+    await once(server.listen(0, '127.0.0.1'), 'listening');
+    await using client = connect(`ws://127.0.0.1:${(server.address() as AddressInfo).port}`);
+    await expect(Array.fromAsync(client.subscribe())).rejects.toMatchObject({ code, status });
   });
 
   it('the client refuses a filter with an undefined field', async () => {

@@ -7,7 +7,13 @@ import {
 import { endpointUrl, isTemporaryStatus } from '@aepkit/utils/http';
 
 import { Diagnosis } from '../diagnosis.js';
-import { abortedError, ClientError, findSetupFault, readRefusal } from '../errors.js';
+import {
+  abortedError,
+  ClientError,
+  findSetupFault,
+  isAccessDenied,
+  readRefusal,
+} from '../errors.js';
 import { routeUrl } from '../route-url.js';
 
 const WELL_KNOWN = '/.well-known/aep';
@@ -53,6 +59,6 @@ function toClientError(response: ResponseError, token: string | undefined): Clie
 
 function toCode(status: number, reason: string | undefined): ClientError['code'] {
   if (findSetupFault(reason) !== undefined) return 'misconfigured';
-  if (status === 401 || status === 403) return 'unauthorized';
+  if (isAccessDenied(status)) return 'unauthorized';
   return isTemporaryStatus(status) ? 'unavailable' : 'not-found';
 }
