@@ -11,7 +11,7 @@ import {
 } from '@aepkit/plugin';
 import type { RouteRejection } from '@aepkit/plugin/internal';
 import { rejectionLogger } from '@aepkit/server/internal/wiring';
-import { defined, ignoreErrors } from '@aepkit/utils';
+import { defined, ignoreErrors, notify } from '@aepkit/utils';
 import type { Context, Hono } from 'hono';
 
 import { createApp, type ErrorMapper, httpError, toRouteError } from './http-statuses.js';
@@ -90,7 +90,7 @@ export class Router {
   };
 
   #report(rejection: RouteRejection): void {
-    for (const listener of this.#rejectionListeners) ignoreErrors(() => listener(rejection));
+    for (const listener of this.#rejectionListeners) notify(listener, rejection);
   }
 
   /**

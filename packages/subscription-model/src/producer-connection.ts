@@ -1,6 +1,6 @@
 import { createId } from '@aepkit/envelope';
 import { decodeUtf8 } from '@aepkit/envelope/internal';
-import { ignoreErrors, ownString } from '@aepkit/utils';
+import { notify, ownString } from '@aepkit/utils';
 
 import { MessageError, type MessageParts, type WireError, wireError } from './errors.js';
 import {
@@ -173,7 +173,7 @@ export class ConnectionCore implements ProducerConnection, Link {
     if (this.closed) return;
     this.close();
     this.#core.settings.onIncident(incident);
-    ignoreErrors(() => this.options.close?.());
+    notify(() => this.options.close?.());
   }
 
   #handle(message: Message, input: string | Uint8Array): WireError | undefined {

@@ -57,6 +57,12 @@ const BUILT_IN_INSTANCEOF = {
   message: 'Use isInstance from @aepkit/utils, which also accepts values from another realm.',
 };
 
+/** A user's callback may be async, and an unhandled rejection ends the process. */
+const IGNORED_CALLBACK = {
+  selector: "CallExpression[callee.name='ignoreErrors'] [name=/^(on[A-Z]|listener$)/]",
+  message: 'Call a callback with notify from @aepkit/utils, which also ignores a rejection.',
+};
+
 /** Test files share their workers, so a mock misses whatever an earlier file has loaded. */
 const MODULE_MOCK = {
   selector: "CallExpression[callee.object.name='vi'][callee.property.name=/^(doMock|mock)$/]",
@@ -156,6 +162,7 @@ export const config = defineConfig(
         WILDCARD_EXPORTS,
         CHILD_PROCESS,
         BUILT_IN_INSTANCEOF,
+        IGNORED_CALLBACK,
       ],
     },
   },
