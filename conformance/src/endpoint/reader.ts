@@ -3,6 +3,7 @@
 import { once } from 'node:events';
 
 import { ignoreErrors, isInstance, isObject, systemTimers, Wakeup, within } from '@aepkit/utils';
+import { proxyOptions } from '@aepkit/utils/proxy';
 import { createParser, type EventSourceMessage } from 'eventsource-parser';
 import { type ClientOptions, WebSocket } from 'ws';
 
@@ -163,7 +164,7 @@ export class Socket extends Reader {
 
   constructor(url: URL, options: ClientOptions, timeoutMs: number) {
     super(timeoutMs);
-    this.#socket = new WebSocket(url, { ...options, maxPayload: MAX_BYTES });
+    this.#socket = new WebSocket(url, { ...options, ...proxyOptions(url), maxPayload: MAX_BYTES });
     this.#socket.on('error', (error) => this.finish(error)).on('close', () => this.finish());
     this.#socket.on('message', (data: Buffer, isBinary) => {
       if (isBinary) this.finish(new Error('the endpoint sent a binary message'));
