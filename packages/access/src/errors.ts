@@ -77,7 +77,7 @@ export function proofNeeded(): AccessError {
  *
  * - `invalid-option`: an option or a token's field is unknown, or an option has the wrong type.
  * - `invalid-host`: the bound address is not a host name or IP address.
- * - `token-required`: other machines can reach the address, but there is no token.
+ * - `token-required`: other machines can reach the address or its proxy, but there is no token.
  * - `tls-required`: other machines can reach the address, but neither `tls` nor
  *   `tlsTerminatedByProxy` is set.
  * - `invalid-url`: an entry of `publicUrls` is not an `https` URL, or an `http` one on this

@@ -156,3 +156,32 @@ describe('the option anonymous with tokens', () => {
     );
   });
 });
+
+describe('behind a proxy that terminates TLS', () => {
+  const proxy = { tlsTerminatedByProxy: true };
+  const forwarded = request({ headers: { ...bearer(ALL).headers, via: '1.1 proxy' } });
+
+  it.each<[string, Partial<AccessOptions>, string]>([
+    ['tokens and anonymous', { tokens: TOKENS, anonymous: ['observe'] }, 'passes'],
+    ['only an owner token', { ownerToken: ALL }, 'proxied-without-token 403'],
+    ['only a limited owner token', { limitedOwnerToken: ALL }, 'proxied-without-token 403'],
+  ])('with %s, a caller that looks local needs a token [B-172]', (_, options, remote) => {
+    const proxied = access({ ...proxy, ...options });
+    expect({
+      stranger: verdict(() => proxied.admit(request(), 'observe')),
+      local: verdict(() => proxied.admit(request(bearer(ALL)), 'observe')),
+      remote: verdict(() => proxied.admit(forwarded, 'observe')),
+    }).toEqual({ stranger: 'missing-token 401', local: 'passes', remote });
+  });
+
+  it('a server whose only callers were anonymous asks for a token', () => {
+    expect(refused(proxy)).toBe('token-required');
+    expect(refused({ ...proxy, anonymous: ['emit'] })).toBe('token-required');
+  });
+
+  it('a server that starts closed can still get its tokens later', () => {
+    const closed = access({ ...proxy, anonymous: [] });
+    closed.setTokens(TOKENS);
+    expect(verdict(() => closed.admit(forwarded, 'observe'))).toBe('passes');
+  });
+});

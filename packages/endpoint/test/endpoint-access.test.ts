@@ -32,12 +32,15 @@ it('an owner token alone does not let an endpoint listen for other machines [B-1
   });
 });
 
-it('with a public URL, every caller needs a token, also one that seems local [B-172]', async () => {
-  await using endpoint = await serve([], { 'public-url': ['https://aep.example'] });
-  const headers = { authorization: `Bearer ${endpoint.ownerToken}` };
-  expect((await fetch(`${endpoint.url}/metrics`)).status).toBe(401);
-  expect((await fetch(`${endpoint.url}/metrics`, { headers })).status).toBe(200);
-});
+it.each([{ 'public-url': ['https://aep.example'] }, { 'tls-proxy': true }])(
+  'with %j, every caller needs a token, also one that seems local [B-172]',
+  async (values) => {
+    await using endpoint = await serve([], values);
+    const headers = { authorization: `Bearer ${endpoint.ownerToken}` };
+    expect((await fetch(`${endpoint.url}/metrics`)).status).toBe(401);
+    expect((await fetch(`${endpoint.url}/metrics`, { headers })).status).toBe(200);
+  },
+);
 
 it('a token file that others can read, a folder, and a missing file are rejected', async () => {
   needs('file modes');
