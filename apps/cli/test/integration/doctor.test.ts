@@ -86,6 +86,7 @@ it('doctor names each fault of a machine with its remedy', { timeout: 60_000 }, 
     'nothing starts aepkit',
     '1 queued call',
     'HTTPS_PROXY is set',
+    'NO_PROXY=127.0.0.1',
     'history.sqlite.v1.bak',
   ]) {
     expect(found).toContain(text);
