@@ -119,7 +119,7 @@ describe('the handshake', () => {
 
   it.each([
     ['a\u001b[2Jb', /WebSocket: a \[2Jb$/],
-    ['x'.repeat(65_536), /WebSocket$/],
+    ['x'.repeat(65_536), /WebSocket\. .*firewall/],
   ])('a refused upgrade quotes a short explanation safely (%#)', async (detail, message) => {
     const { server, open } = await listen({});
     server.options.verifyClient = (_: unknown, done: (...args: [false, number, string]) => void) =>

@@ -1,4 +1,5 @@
 import { CodedError, ownString, sanitizeLine } from '@aepkit/utils';
+import { withGatewayAdvice } from '@aepkit/utils/http';
 
 import type { EndpointResponse } from './transport.js';
 
@@ -8,7 +9,7 @@ const MAX_QUOTED_CHARS = 1_000;
 /**
  * Thrown by a binding's client half if the endpoint refuses. `code` is the response's `error`.
  * Without one, it's `unauthorized` for a 401, and otherwise `rejected`. `code` and `message` are
- * safe to print in a terminal, but `body` is exactly what the endpoint sent.
+ * safe to print in a terminal, but `body` is not sanitized.
  */
 export class ResponseError extends CodedError<string> implements EndpointResponse {
   override readonly name = 'ResponseError';
@@ -20,7 +21,7 @@ export class ResponseError extends CodedError<string> implements EndpointRespons
   constructor({ status, body, retryAfterMs }: EndpointResponse) {
     super(
       quote(body, 'error') ?? (status === 401 ? 'unauthorized' : 'rejected'),
-      quote(body, 'detail') ?? `the endpoint responded with ${status}`,
+      quote(body, 'detail') ?? withGatewayAdvice(`the endpoint responded with ${status}`, status),
     );
     this.status = status;
     this.body = body;

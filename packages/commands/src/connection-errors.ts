@@ -1,6 +1,7 @@
 import type { ClientError } from '@aepkit/client/http';
 import { isInstance, ownString } from '@aepkit/utils';
 import { errorCode } from '@aepkit/utils/files';
+import { gatewayAdvice } from '@aepkit/utils/http';
 
 import { CliError } from './command.js';
 import type { Context } from './context.js';
@@ -75,7 +76,9 @@ const ADVICE: Readonly<Record<number, string>> = {
 /** Returns an error response's own explanation. Its status and code are for programs. */
 export function describeResponse(url: string, status: number, body: unknown): string {
   const code = ownString(body, 'error');
-  if (code === undefined) return `${url} responded with ${status}. Check that this is a collector`;
+  if (code === undefined) {
+    return `${url} responded with ${status}. ${gatewayAdvice(status) ?? 'Check that this is a collector'}`;
+  }
   const explanation = ownString(body, 'detail') ?? '';
   const detail = explanation === '' ? `${url} refused this (${code})` : explanation;
   // This error names its own remedy, which has nothing to do with AEP_TOKEN.

@@ -16,3 +16,10 @@ it.each([
 ])('a response with %i and %j is explained in words', (status, body, text) => {
   expect(describeResponse('http://a', status, body)).toBe(text);
 });
+
+it.each([
+  [403, 'firewall'],
+  [308, 'redirect'],
+])('a %i that gives no reason suggests a %s', (status, cause) => {
+  expect(describeResponse('http://a', status, undefined)).toContain(cause);
+});

@@ -8,7 +8,7 @@ import { WebSocket } from 'ws';
 
 import { connect } from '../src/client/index.js';
 import { type ProducerOptions, runProducer, type TextDuplex } from '../src/index.js';
-import { webSocketAcceptor, type WebSocketOptions } from '../src/websocket.js';
+import { openWebSocket, webSocketAcceptor, type WebSocketOptions } from '../src/websocket.js';
 import { message, rig } from './support.js';
 
 /** Accepts WebSockets until the test ends, and returns their URL. */
@@ -330,4 +330,14 @@ describe('a WebSocket', () => {
       }
     }
   });
+});
+
+it.each([
+  [403, 'firewall'],
+  [308, 'redirect'],
+])('an upgrade that gets a bare %i suggests a %s', async (status, cause) => {
+  await using server = createServer((_, response) => response.writeHead(status).end());
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  const { port } = server.address() as AddressInfo;
+  await expect(openWebSocket(`ws://127.0.0.1:${port}`)).rejects.toThrow(cause);
 });

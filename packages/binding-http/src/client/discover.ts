@@ -14,10 +14,10 @@ import {
 import {
   parseRetryAfter,
   parseUrl,
+  refusalBody,
   requestHeaders,
   type RequestOptions,
   requestUrl,
-  responseObject,
   responseText,
 } from '@aepkit/utils/http';
 
@@ -93,7 +93,7 @@ export function discover(url: string | URL, options: DiscoverOptions = {}): Prom
     const { status } = response;
     if (status !== 200) {
       const retryAfterMs = parseRetryAfter(response.headers.get('retry-after'));
-      throw new ResponseError({ status, body: await responseObject(response), retryAfterMs });
+      throw new ResponseError({ status, body: await refusalBody(response, target), retryAfterMs });
     }
     const text = await responseText(response, maxMessageBytes);
     if (text === undefined) throw invalidDocument('it is too large');

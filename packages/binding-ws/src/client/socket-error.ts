@@ -1,4 +1,5 @@
 import { CodedError, ownString, sanitizeLine } from '@aepkit/utils';
+import { withGatewayAdvice } from '@aepkit/utils/http';
 
 import type { ErrorFrame } from '../frame.js';
 import { MAX_DETAIL_LENGTH, type SocketFailure } from './client-socket.js';
@@ -41,11 +42,14 @@ export function toSocketError(failure: SocketFailure): SocketError {
     return new SocketError(failure.reason, `the socket ended: ${failure.detail ?? failure.reason}`);
   }
   const { status, body } = failure.end;
-  const summary =
-    status === undefined
-      ? 'the socket closed before the handshake. Check the URL and the token'
-      : `the server responded with ${status} instead of opening a WebSocket`;
+  if (status === undefined) {
+    return new SocketError(
+      failure.reason,
+      'the socket closed before the handshake. Check the URL and the token',
+    );
+  }
+  const summary = `the server responded with ${status} instead of opening a WebSocket`;
   const detail = sanitizeLine(ownString(body, 'detail') ?? '', MAX_DETAIL_LENGTH);
-  const message = detail === '' ? summary : `${summary}: ${detail}`;
+  const message = detail === '' ? withGatewayAdvice(summary, status) : `${summary}: ${detail}`;
   return new SocketError(failure.reason, message, { status });
 }

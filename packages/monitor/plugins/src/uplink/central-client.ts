@@ -39,7 +39,7 @@ interface RequestOptions extends Pick<RequestInit, 'method' | 'body'> {
 
 const ADVICE: Readonly<Record<number, string>> = {
   401: 'Check the token in uplink-token-file',
-  403: 'The token needs the emit scope for all agents',
+  403: 'Check that the token has the emit scope for all agents, and that no firewall blocks the request',
   404: 'Check the URL, and that the server there is a monitor',
 };
 
