@@ -68,6 +68,7 @@ it.concurrent.for([
   [['--version'], 0, /^\d+\.\d+\.\d+/],
   [['--open'], 2, /^collector: Unknown option '--open'\. To list the flags, use --help\n$/],
   [['--token', 'hunter2'], 2, /^collector: unknown flag --token/],
+  [['postgres://ada:hunter2@db'], 2, /^collector: Unexpected argument 'postgres:..\*\*\*@db'/],
   [['--plugins'], 2, /^collector: Option '--plugins <value>' argument missing/],
   [['--port', 'x'], 2, /^collector: --port must be/],
   [['--host', '0.0.0.0'], 1, /^collector: .* needs a token: set AEP_TOKEN or token-file/],

@@ -101,8 +101,8 @@ it.each<SettingSources>([
 
 it.each<[SettingSources, string]>([
   [{ env: { AEP_STORE: '' } }, 'AEP_STORE is empty'],
-  [{ flags: { store: DATABASE_URL } }, 'Put the URL in AEP_STORE'],
-  [{ flags: { store: 'redis://:hunter2@a' } }, 'Put the URL in AEP_STORE'],
+  [{ flags: { store: DATABASE_URL } }, 'put the URL in AEP_STORE'],
+  [{ flags: { store: 'redis://:hunter2@a' } }, 'put the URL in AEP_STORE'],
   [{ env: { AEP_PORT: '80a' } }, 'AEP_PORT must be'],
   [{ env: { AEP_STORE: 'tcp://db' } }, 'no plugin has a log for tcp:'],
   [

@@ -1,3 +1,4 @@
+import { hideUserInfo } from '@aepkit/utils';
 import {
   Command,
   CommanderError,
@@ -96,7 +97,7 @@ function configure(context: Context, command: CommandUnknownOpts, commandPath = 
         const isVariadic = command.registeredArguments.some(({ variadic }) => variadic);
         const hint = `If it is an argument, put it last, after --: ${commandPath} -- ${unknownFlag ?? ''}\n`;
         const plain = message.replace(INVALID_CHOICE, "unknown $2 '$1'. Choose one of:");
-        write(unknownFlag !== undefined && isVariadic ? message + hint : plain);
+        write(hideUserInfo(unknownFlag !== undefined && isVariadic ? message + hint : plain));
       },
     });
   for (const subcommand of command.commands) {

@@ -2,7 +2,7 @@ import { parseArgs } from 'node:util';
 
 import { ConfigError, type Settings, type SettingSources } from '@aepkit/config';
 import { settingsList } from '@aepkit/config/internal';
-import { errorMessage } from '@aepkit/utils';
+import { errorMessage, hideUserInfo } from '@aepkit/utils';
 
 import { collectSettings, resolvePlugins } from './configuration.js';
 import type { EndpointDefinition } from './definition.js';
@@ -82,7 +82,7 @@ function parse(config: Parameters<typeof parseArgs>[0]): Record<string, unknown>
   try {
     return parseArgs(config).values;
   } catch (error) {
-    const [problem = ''] = errorMessage(error).split(/\.\s|\.$/, 1);
+    const [problem = ''] = hideUserInfo(errorMessage(error)).split(/\.\s|\.$/, 1);
     throw new ConfigError('unknown-key', '', 'flag', `${problem}. To list the flags, use --help`);
   }
 }

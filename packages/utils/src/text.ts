@@ -22,6 +22,11 @@ export function sanitizeLine(text: string, maxLength: number): string {
     .toWellFormed();
 }
 
+/** Hides the user and password of a URL in a message, such as one that quotes an argument. */
+export function hideUserInfo(message: string): string {
+  return message.replaceAll(/:\/\/.*@/g, '://***@');
+}
+
 /** Quotes a word for sh, bash, zsh and fish, if necessary. */
 export function quoteWord(word: string): string {
   if (/^[\w./-][\w./:@%+=,-]*$/.test(word)) return word;

@@ -123,6 +123,7 @@ describe('aep relay', () => {
     [['--upstream', 'http://elsewhere.example'], /another machine: use https/],
     [['--upstream-token-file', '/nowhere'], /token file/],
     [['--data', 'x'], /unknown option/],
+    [['--data=postgres://ada:hunter2@db'], /unknown option '--data=postgres:..\*\*\*@db'/],
     [['--host', '0.0.0.0'], /needs a token/],
   ])('relay %s ends with exit code 2', async (args, message) => {
     await using home = await tempDir();
