@@ -13,6 +13,8 @@ it.each([
   ['postgres://me:p@hunter2#1@127.0.0.1/db', 'Percent-encode'],
   ['postgres://me:p@hunter2?a=b@127.0.0.1/db', 'Percent-encode'],
   ['postgres://me:@hunter2?1@127.0.0.1/db', 'Percent-encode'],
+  ['postgres://me:hunter2%@127.0.0.1/db', 'Percent-encode'],
+  ['postgres://me:hunter2@/db?host=/cloudsql/x', '@localhost/'],
   ['postgres://me:1/hunter2@127.0.0.1/db', 'Percent-encode'],
   ['postgres://me@127.0.0.1/db?password=hunter2', 'must not contain the password'],
   ['postgres://me:hunter2/@[', 'must have the form'],

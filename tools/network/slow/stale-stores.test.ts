@@ -6,15 +6,11 @@ import { connect } from '@aepkit/client/http';
 import { startCollector } from '@aepkit/collector';
 import { buildWire, tempDir } from '@aepkit/testkit';
 import { type NatsCluster, type NatsMember, startNats } from '@aepkit/testkit/nats';
-import { failoverProxy, startPostgres } from '@aepkit/testkit/postgres';
+import { failoverProxy, hasPooler, startPostgres } from '@aepkit/testkit/postgres';
+import { needsNatsCluster, needsPostgres } from '@aepkit/testkit/stores';
 import { expect, it, onTestFinished, vi } from 'vitest';
 
-import {
-  NATS_PLUGIN,
-  needsNatsCluster,
-  needsPostgres,
-  token,
-} from '../test/integration/cluster.js';
+import { NATS_PLUGIN, token } from '../test/integration/cluster.js';
 
 const SLOW = { timeout: 300_000 };
 const PATIENT = { timeout: 120_000, interval: 200 };
@@ -69,33 +65,48 @@ function createConsumer(): (url: string) => Promise<string[]> {
   };
 }
 
-it('a consumer misses nothing if a switchover leaves the old primary readable', SLOW, async () => {
-  needsPostgres();
-  const postgres = await startPostgres();
-  onTestFinished(postgres.remove);
-  await postgres.startStandby(postgres.port);
-  const name = await failoverProxy(postgres.url);
-  onTestFinished(async () => await name[Symbol.asyncDispose]());
-  const url = await serve(name.url.replace('@', `:${encodeURIComponent(postgres.password)}@`));
-  const resume = createConsumer();
-  const before = await send(url, 'before');
-  expect(await resume(url)).toEqual(before);
+it.for(['without', 'with'])(
+  '%s PgBouncer, a consumer misses nothing if the old primary stays readable',
+  SLOW,
+  async (mode, { skip }) => {
+    needsPostgres();
+    skip(mode === 'with' && !hasPooler, 'needs PgBouncer. On Debian: apt-get install pgbouncer');
+    const postgres = await startPostgres();
+    onTestFinished(postgres.remove);
+    await postgres.startStandby(postgres.port);
+    const name = await failoverProxy(postgres.url);
+    onTestFinished(async () => await name[Symbol.asyncDispose]());
+    const store = new URL(name.url);
+    store.password = encodeURIComponent(postgres.password);
+    if (mode === 'with') {
+      const pooler = await postgres.startPooler(
+        'ignore_startup_parameters = statement_timeout',
+        Number(store.port),
+      );
+      onTestFinished(async () => await pooler[Symbol.asyncDispose]());
+      store.port = String(pooler.port);
+    }
+    const url = await serve(store.href);
+    const resume = createConsumer();
+    const before = await send(url, 'before');
+    expect(await resume(url)).toEqual(before);
 
-  await postgres.setReadOnly(true);
-  expect
-    .soft({
-      ready: await getStatus(`${url}/readyz`),
-      replay: await getStatus(`${url}/stream?from=all&live=0`),
-      send: await getStatus(`${url}/events`, { method: 'POST', body: buildWire().json }),
-    })
-    .toEqual({ ready: 503, replay: 503, send: 503 });
+    await postgres.setReadOnly(true);
+    expect
+      .soft({
+        ready: await getStatus(`${url}/readyz`),
+        replay: await getStatus(`${url}/stream?from=all&live=0`),
+        send: await getStatus(`${url}/events`, { method: 'POST', body: buildWire().json }),
+      })
+      .toEqual({ ready: 503, replay: 503, send: 503 });
 
-  name.moveTo(await postgres.promoteStandby());
-  const after = await send(url, 'after');
-  expect(await resume(url)).toEqual(after);
-  expect(await createConsumer()(url)).toEqual([...before, ...after]);
-  await expect.poll(() => getStatus(`${url}/readyz`), PATIENT).toBe(200);
-});
+    name.moveTo(await postgres.promoteStandby());
+    const after = await send(url, 'after');
+    expect(await resume(url)).toEqual(after);
+    expect(await createConsumer()(url)).toEqual([...before, ...after]);
+    await expect.poll(() => getStatus(`${url}/readyz`), PATIENT).toBe(200);
+  },
+);
 
 /** Proxies the routes between NATS servers, apart from those of the server named `isolated`. */
 function createNetwork() {

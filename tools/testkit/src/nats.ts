@@ -14,9 +14,6 @@ const MAX_OUTPUT_CHARS = 100_000;
 
 /** Whether `nats-server` is installed. */
 export const hasNats: boolean = PROGRAM !== undefined;
-/** Why a test is skipped without it. In CI, run the test anyway, so that it fails. */
-export const NEEDS_NATS =
-  'needs nats-server, and 2.10.27 or later for a cluster. Run: go install github.com/nats-io/nats-server/v2@latest';
 /** Whether it's new enough for our log to accept a cluster. */
 export const hasCurrentNats: boolean =
   PROGRAM !== undefined &&
@@ -77,7 +74,7 @@ interface StreamsPage {
 
 /** Starts NATS with JetStream on loopback, in a new folder, and waits until it's ready. */
 export async function startNats(options: NatsOptions = {}): Promise<NatsCluster> {
-  if (PROGRAM === undefined) throw new Error(`This ${NEEDS_NATS}`);
+  if (PROGRAM === undefined) throw new Error('nats-server is not installed');
   const { servers = 1, config = '', route = (port) => port } = options;
   const folder = mkdtempSync(join(tmpdir(), 'aepkit-nats-'));
   const peers = await Promise.all(

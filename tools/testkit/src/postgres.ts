@@ -52,8 +52,8 @@ export interface PostgresServer {
   promoteStandby(): Promise<number>;
   /** Changes `default_transaction_read_only`, also for the connections that are open. */
   setReadOnly(isReadOnly: boolean): Promise<void>;
-  /** Starts PgBouncer in transaction mode, with further lines of its settings. */
-  startPooler(more: string): Promise<AsyncDisposable & { port: number }>;
+  /** Starts PgBouncer in transaction mode, with further lines of its settings. It dials `port`. */
+  startPooler(more: string, port?: number): Promise<AsyncDisposable & { port: number }>;
   /** Makes a copy that gets no later commits, like a standby that lags. */
   copy(folder: string): Promise<unknown>;
   /** Receives commits as a standby does. Returns a function that ends this. */
@@ -197,10 +197,10 @@ export async function startPostgres({
       const check = `SELECT 1 / count(*) WHERE current_setting('${name}')::boolean = ${isReadOnly}`;
       await retry(() => sql('postgres', check));
     },
-    async startPooler(more: string) {
+    async startPooler(more: string, through = port) {
       const poolerPort = await reservePort();
       const users = write('users', `"aepkit" "${PASSWORD}"\n`);
-      const settings = `[databases]\npostgres = host=127.0.0.1 port=${port}\n[pgbouncer]
+      const settings = `[databases]\npostgres = host=127.0.0.1 port=${through}\n[pgbouncer]
 listen_addr = 127.0.0.1\nlisten_port = ${poolerPort}\nunix_socket_dir =\npool_mode = transaction
 auth_type = scram-sha-256\nauth_file = ${users}\n${more}\n`;
       const child = spawn(PGBOUNCER ?? 'pgbouncer', [write(`${poolerPort}.ini`, settings)], {

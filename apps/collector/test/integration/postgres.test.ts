@@ -14,8 +14,9 @@ import {
   tempDir,
   watchLogger,
 } from '@aepkit/testkit';
-import { hasPostgres, type PostgresServer, startPostgres } from '@aepkit/testkit/postgres';
-import { needs, skipUnless } from '@aepkit/testkit/system';
+import { type PostgresServer, startPostgres } from '@aepkit/testkit/postgres';
+import { needsPostgres } from '@aepkit/testkit/stores';
+import { needs } from '@aepkit/testkit/system';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 
 import { startCollector } from '../../src/index.js';
@@ -158,10 +159,7 @@ describe(
   'three collectors on PostgreSQL (needs an installed server)',
   { timeout: 180_000 * ROUNDS },
   () => {
-    skipUnless(
-      hasPostgres || Boolean(process.env.CI),
-      'needs PostgreSQL. On Debian: apt-get install postgresql',
-    );
+    needsPostgres();
     beforeAll(async () => {
       dir = await tempDir();
       server = await startPostgres();

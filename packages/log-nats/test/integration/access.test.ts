@@ -1,9 +1,10 @@
 import { startNats } from '@aepkit/testkit/nats';
+import { needsNats } from '@aepkit/testkit/stores';
 import { nkeys } from '@nats-io/transport-node';
 import { expect, it } from 'vitest';
 
 import { openNatsLog } from '../../src/index.js';
-import { needsNats, wire } from './support.js';
+import { wire } from './support.js';
 
 needsNats();
 

@@ -3,18 +3,11 @@ import { type AddressInfo, connect, createServer } from 'node:net';
 
 import { checkLog } from '@aepkit/conformance/log';
 import { type NatsCluster, startNats } from '@aepkit/testkit/nats';
+import { needsNatsCluster } from '@aepkit/testkit/stores';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 
 import { openNatsLog } from '../../src/index.js';
-import {
-  administer,
-  createStream,
-  needsCluster,
-  readIds,
-  sender,
-  watchIds,
-  wire,
-} from './support.js';
+import { administer, createStream, readIds, sender, watchIds, wire } from './support.js';
 
 /** Returns the URL of a proxy through which a server claims to have another version. */
 async function poseAs(version: string, { members }: NatsCluster): Promise<string> {
@@ -32,7 +25,7 @@ async function poseAs(version: string, { members }: NatsCluster): Promise<string
 
 describe('a cluster of three servers', () => {
   let nats: NatsCluster;
-  needsCluster();
+  needsNatsCluster();
   beforeAll(async () => {
     nats = await startNats({ servers: 3 });
   });

@@ -8,18 +8,10 @@ import { fileURLToPath } from 'node:url';
 import type { WireEvent } from '@aepkit/envelope';
 import { launchNode, reservePort, selfSigned, tempDir } from '@aepkit/testkit';
 import { type NatsOptions, startNats } from '@aepkit/testkit/nats';
+import { needsNats, needsNatsCluster } from '@aepkit/testkit/stores';
 import { expect, it, onTestFinished } from 'vitest';
 
-import {
-  createStream,
-  needsCluster,
-  needsNats,
-  PATIENT,
-  post,
-  readIds,
-  TOKEN,
-  wire,
-} from './support.js';
+import { createStream, PATIENT, post, readIds, TOKEN, wire } from './support.js';
 
 const AEP = fileURLToPath(new URL('../../../../apps/cli/bin/aep.js', import.meta.url));
 const PLUGIN = fileURLToPath(new URL('../..', import.meta.url));
@@ -76,7 +68,7 @@ async function startRoundRobin(ports: readonly number[]): Promise<string> {
 }
 
 it('two collectors on a cluster pass aep conformance through round robin, and exit', async () => {
-  needsCluster();
+  needsNatsCluster();
   const { url } = await serve({ servers: 3 });
   const collectors = await Promise.all([
     startCollector('--store', url),

@@ -3,11 +3,12 @@ import { type WireEvent } from '@aepkit/envelope';
 import { callbackSink, createHub, type PeerConnection } from '@aepkit/hub';
 import { buildWire } from '@aepkit/testkit';
 import { type NatsCluster, startNats } from '@aepkit/testkit/nats';
+import { needsNats } from '@aepkit/testkit/stores';
 import { afterAll, beforeAll, expect, it, onTestFinished, vi } from 'vitest';
 
 import { Connection } from '../../src/connection.js';
 import type { NatsLog } from '../../src/index.js';
-import { createStream, needsNats, PATIENT, wire } from './support.js';
+import { createStream, PATIENT, wire } from './support.js';
 
 let nats: NatsCluster;
 needsNats();

@@ -3,20 +3,11 @@ import { cpSync, rmSync } from 'node:fs';
 import { createServer } from '@aepkit/server';
 import { tempDir } from '@aepkit/testkit';
 import { type NatsCluster, startNats } from '@aepkit/testkit/nats';
+import { needsNats, needsNatsCluster } from '@aepkit/testkit/stores';
 import { describe, expect, it, vi } from 'vitest';
 
 import type { NatsLog } from '../../src/index.js';
-import {
-  createStream,
-  needsCluster,
-  needsNats,
-  PATIENT,
-  post,
-  readIds,
-  TOKEN,
-  watchIds,
-  wire,
-} from './support.js';
+import { createStream, PATIENT, post, readIds, TOKEN, watchIds, wire } from './support.js';
 
 /** Sends a session's Events one by one, as an emitter would, until it's stopped. */
 function keepSending(log: NatsLog, session: string) {
@@ -60,7 +51,7 @@ describe('when servers fail', { timeout: 240_000 }, () => {
     ['the leader freezes', async (nats, stream) => (await nats.leader(stream)).freeze()],
     ['all servers are killed', restartAll],
   ])('nothing is lost or doubled if %s', async ([, fail]) => {
-    needsCluster();
+    needsNatsCluster();
     await using nats = await startNats({ servers: 3 });
     const stream = createStream(nats);
     await using a = await stream.open();
@@ -83,7 +74,7 @@ describe('when servers fail', { timeout: 240_000 }, () => {
   });
 
   it('senders get 503 with the reason until there is a quorum again', async () => {
-    needsCluster();
+    needsNatsCluster();
     await using nats = await startNats({ servers: 3 });
     await using events = await createStream(nats).open();
     await using aep = createServer({ token: TOKEN, events });

@@ -1,11 +1,12 @@
 import { type NatsCluster, startNats } from '@aepkit/testkit/nats';
+import { needsNats } from '@aepkit/testkit/stores';
 import { afterAll, beforeAll, describe } from 'vitest';
 
 import {
   testEveryLog,
   testSharedLog,
 } from '../../../endpoint/test/plugins/subscriptions/log-cases.js';
-import { createStream, needsNats } from './support.js';
+import { createStream } from './support.js';
 
 let nats: NatsCluster;
 needsNats();

@@ -4,8 +4,7 @@ import type { WireEvent } from '@aepkit/envelope';
 import type { EventLog, Sender } from '@aepkit/hub';
 import { replayRemaining } from '@aepkit/hub/internal';
 import { buildWire, type EventOverrides } from '@aepkit/testkit';
-import { hasCurrentNats, hasNats, type NatsCluster, NEEDS_NATS } from '@aepkit/testkit/nats';
-import { skipUnless } from '@aepkit/testkit/system';
+import { type NatsCluster } from '@aepkit/testkit/nats';
 import { jetstreamManager } from '@nats-io/jetstream';
 import { connect } from '@nats-io/transport-node';
 import { onTestFinished } from 'vitest';
@@ -14,14 +13,6 @@ import { type NatsLog, type NatsLogOptions, openNatsLog } from '../../src/index.
 
 export const PATIENT = { timeout: 60_000 };
 export const TOKEN = 'token-of-the-team-0123456789abcdefghijklmn';
-
-export function needsNats(): void {
-  skipUnless(hasNats || Boolean(process.env.CI), NEEDS_NATS);
-}
-
-export function needsCluster(): void {
-  skipUnless(hasCurrentNats || Boolean(process.env.CI), NEEDS_NATS);
-}
 
 /** A new stream, which `open` opens as one more process would. */
 export function createStream(nats: NatsCluster, defaults: Partial<NatsLogOptions> = {}) {

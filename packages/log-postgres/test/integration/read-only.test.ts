@@ -1,9 +1,10 @@
 import { buildWire } from '@aepkit/testkit';
-import { hasPooler } from '@aepkit/testkit/postgres';
+import pg from 'pg';
 import { afterEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 
+import { IsolatedClient } from '../../src/client.js';
 import { connect, type Database } from '../../src/database.js';
-import { db, open, server, url, useDatabase } from './support.js';
+import { db, open, openThrough, server, url, useDatabase } from './support.js';
 
 const PATIENT = { timeout: 60_000 };
 const REFUSAL = { code: 'unavailable', advice: expect.stringContaining('read-only') as string };
@@ -22,14 +23,40 @@ describe('a server that becomes read-only', { timeout: 120_000 }, () => {
   useDatabase();
   afterEach(() => server.setReadOnly(false));
 
-  it('answers no read, on an open connection or a new one, until it takes writes again', async () => {
-    const { read } = await connectWithoutProbes();
+  it('is refused until it takes writes again', async () => {
+    await open();
     await server.setReadOnly(true);
-    await expect(read('SELECT $1', 'open')).rejects.toMatchObject(REFUSAL);
-    await expect(read('SELECT $1', 'new')).rejects.toMatchObject(REFUSAL);
+    await expect(db.read('SELECT')).rejects.toMatchObject(REFUSAL);
+    await expect(open()).rejects.toMatchObject(REFUSAL);
 
     await server.setReadOnly(false);
-    expect(await read('SELECT 1 AS one')).toEqual([{ one: 1 }]);
+    await vi.waitFor(() => db.read('SELECT'), PATIENT);
+  });
+
+  it('answers no read, even on a connection that was never checked, as behind a pooler', async () => {
+    await (await open()).append([buildWire({ session: 's' })]);
+    const pool = new pg.Pool({
+      connectionString: `${url}?password=${encodeURIComponent(server.password)}`,
+      Client: IsolatedClient,
+    });
+    onTestFinished(() => pool.end());
+    const log = await openThrough(
+      async <Row>(sql: string, ...values: readonly unknown[]) =>
+        (await pool.query(sql, [...values])).rows as Row[],
+    );
+    await server.setReadOnly(true);
+    const reads = await Promise.allSettled([
+      log.shared.sync(),
+      Array.fromAsync(log.replay({ type: 'all' }, 1)),
+      Array.fromAsync(log.replay({ type: 'offset', offset: 0 }, 1)),
+      log.findLoss(0),
+      log.findOffset(0),
+      log.findOriginal(buildWire()),
+      log.findOwner('s'),
+      log.findSessions(['ada']),
+      log.bookmark('link'),
+    ]);
+    expect(reads).toMatchObject(reads.map(() => ({ reason: { code: '25006' } })));
   });
 
   it('loses its readers when it refuses a write, but not after any other error', async () => {
@@ -49,17 +76,5 @@ describe('a server that becomes read-only', { timeout: 120_000 }, () => {
     await expect.poll(findSleepers, PATIENT).toHaveLength(1);
     await server.setReadOnly(true);
     expect(await reading).toMatchObject(REFUSAL);
-  });
-
-  it('is refused through PgBouncer too, and used again afterward', async ({ skip }) => {
-    skip(!hasPooler, 'needs PgBouncer. On Debian: apt-get install pgbouncer');
-    await using pooler = await server.startPooler('ignore_startup_parameters = statement_timeout');
-    await using log = await open({ url: `postgres://aepkit@127.0.0.1:${pooler.port}/postgres` });
-    await server.setReadOnly(true);
-    await vi.waitFor(() => expect(log.shared.sync()).rejects.toMatchObject(REFUSAL), PATIENT);
-
-    await server.setReadOnly(false);
-    const event = buildWire();
-    await vi.waitFor(() => log.append([event]), PATIENT);
   });
 });

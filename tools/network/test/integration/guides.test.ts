@@ -3,9 +3,10 @@ import { mkdir, readFile, symlink, writeFile } from 'node:fs/promises';
 import { delimiter, dirname, join } from 'node:path';
 
 import { buildWire, launch, needsNginx, reservePort, tempDir } from '@aepkit/testkit';
+import { needsNatsCluster } from '@aepkit/testkit/stores';
 import { describe, expect, it, onTestFinished } from 'vitest';
 
-import { AEP, launchNginx, needsNatsCluster } from './cluster.js';
+import { AEP, launchNginx } from './cluster.js';
 
 const ROOT = join(import.meta.dirname, '../../../..');
 const PORTS = /\b(?:422|622|900)\d\b/g;

@@ -10,9 +10,9 @@ import { openNatsLog } from '@aepkit/log-nats';
 import { openPostgresLog } from '@aepkit/log-postgres';
 import { ReplayBuffer } from '@aepkit/replay-buffer';
 import { tempDir } from '@aepkit/testkit';
-import { hasNats, NEEDS_NATS, startNats } from '@aepkit/testkit/nats';
-import { hasPostgres, startPostgres } from '@aepkit/testkit/postgres';
-import { skipUnless } from '@aepkit/testkit/system';
+import { startNats } from '@aepkit/testkit/nats';
+import { startPostgres } from '@aepkit/testkit/postgres';
+import { needsNats, needsPostgres } from '@aepkit/testkit/stores';
 import { systemTimers } from '@aepkit/utils';
 import { onTestFinished } from 'vitest';
 
@@ -184,7 +184,7 @@ function backUpFolder(path: string): Promise<() => Promise<void>> {
 
 /** All scenarios use one database and one pool, since a new one costs more than a scenario. */
 async function usePostgres(): Promise<CreateStore> {
-  skipUnless(hasPostgres, 'needs PostgreSQL. On Debian: apt-get install postgresql');
+  needsPostgres();
   const server = await startPostgres();
   onTestFinished(server.remove);
   const { url, password } = server;
@@ -251,7 +251,7 @@ async function backUpTables(query: Query): Promise<() => Promise<void>> {
 }
 
 async function useJetStream(): Promise<CreateStore> {
-  skipUnless(hasNats, NEEDS_NATS);
+  needsNats();
   const nats = await startNats();
   onTestFinished(nats.remove);
   const { streams } = await administer(nats);
