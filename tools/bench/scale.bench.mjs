@@ -1,6 +1,6 @@
 // What happens as a shared log grows: PostgreSQL as it fills, and JetStream with more collectors,
-// with more partitions and without its leader. Neither engine waits for its disk, since NATS doesn't
-// by default.
+// with more partitions and without its leader. Neither engine waits for its disk, since NATS
+// doesn't by default.
 // It needs Linux, PostgreSQL and nats-server 2.10.27 or later.
 //
 //   node tools/bench/scale.bench.mjs [full] [commits] [partitions] [failover]

@@ -1,6 +1,6 @@
 // Only an explicit limit deletes more. A log records the limit that it's kept under, so that a
 // forgotten option can't shrink it to the default.
-import { formatCount, formatMegabytes } from '@aepkit/utils';
+import { formatCount, formatMegabytes, notify } from '@aepkit/utils';
 
 import { LogError } from '../errors.js';
 
@@ -74,7 +74,7 @@ export function chooseLimit(option: LimitOption, limits: KnownLimits): number {
     const problem = `the log ${excess}, and the default of ${format(limit)} would delete Events, so it was left unchanged`;
     throw new UnsetLimitError(option, (recorded ?? 0) > limit ? recorded : undefined, problem);
   }
-  onWarning?.(`deleting Events beyond ${format(limit)}. The log ${excess}`);
+  notify(onWarning, `deleting Events beyond ${format(limit)}. The log ${excess}`);
   return limit;
 }
 
