@@ -4,6 +4,7 @@ import type { Agent, ClientRequest } from 'node:http';
 import type { Duplex } from 'node:stream';
 
 import { isLoopback, parseUrl } from './http-client.js';
+import { hideUserInfo } from './text.js';
 import { ignoreErrors } from './values.js';
 
 interface ProxyOptions {
@@ -31,9 +32,16 @@ export function proxyOptions(url: string | URL): ProxyOptions {
     finishRequest(request, webSocket) {
       // Aborting a request leaves its unfinished tunnel open, which keeps the process alive.
       webSocket.once('close', () => tunnel?.destroy());
-      request.end();
+      request.prependListener('error', hidePassword).end();
     },
   };
+}
+
+/** If a tunnel is refused, Node 24.13 and earlier quote the proxy's whole URL. */
+function hidePassword(error: Error): void {
+  const { message, stack = '' } = error;
+  error.message = hideUserInfo(message);
+  error.stack = stack.replace(message, error.message);
 }
 
 /**

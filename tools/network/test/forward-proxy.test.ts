@@ -3,6 +3,7 @@ import { createServer, type IncomingMessage } from 'node:http';
 import https from 'node:https';
 import type { AddressInfo, Socket } from 'node:net';
 import tls from 'node:tls';
+import { inspect } from 'node:util';
 
 import { connect } from '@aepkit/client';
 import { createEmitter } from '@aepkit/emitter';
@@ -68,6 +69,15 @@ it('the client names a proxy that refuses the tunnel', async () => {
   proxy.on('connect', (_, socket) => socket.end('HTTP/1.1 403 Forbidden\r\n\r\n'));
   await using client = connect(url, { maxAttempts: 1 });
   await expect(client.send(buildWire())).rejects.toThrow('NO_PROXY');
+});
+
+it("a refused tunnel's error hides the proxy's password", async () => {
+  const proxy = await startProxy();
+  // Only older versions of Node quote the URL themselves, but all quote the status line.
+  proxy.on('connect', (_, socket) => socket.end('HTTP/1.1 407 http://kim:hunter2@proxy\r\n\r\n'));
+  const error = await openWebSocket(url).catch(inspect);
+  expect(error).toContain('ERR_PROXY_TUNNEL');
+  expect(error).not.toContain('hunter2');
 });
 
 it("a socket opens through a tunnel, but only with its own host's certificate", async () => {
