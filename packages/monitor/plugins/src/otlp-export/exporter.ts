@@ -11,8 +11,8 @@ import { OtlpClient } from './otlp-client.js';
 import type { ExportSettings } from './settings.js';
 import { SpanFinder } from './span-finder.js';
 
-/** Receivers commonly accept up to 4 MiB per request. */
-const BATCH = { maxEvents: 1000, maxChars: 1_048_576 };
+/** Kept small, since on a slow link a larger request would time out, and be repeated forever. */
+const BATCH = { maxEvents: 1000, maxChars: 131_072 };
 
 interface ExporterDeps {
   readonly settings: ExportSettings;
