@@ -6,7 +6,7 @@ import { gatewayAdvice } from '@aepkit/utils/http';
 import { CliError } from './command.js';
 import type { Context } from './context.js';
 
-const TLS_HINTS: readonly (readonly [cause: RegExp, hint: string])[] = [
+const HINTS: readonly (readonly [cause: RegExp, hint: string])[] = [
   [/wrong.version.number/i, 'it does not use TLS. Try http:// instead'],
   [
     /SELF_SIGNED_CERT|UNABLE_TO_(GET_ISSUER|VERIFY_LEAF)/,
@@ -17,11 +17,18 @@ const TLS_HINTS: readonly (readonly [cause: RegExp, hint: string])[] = [
     /ERR_TLS_CERT_ALTNAME_INVALID/,
     'its certificate is for another host. Pass --url with the name in the certificate, and set AEP_TOKEN',
   ],
+  [
+    /ERR_PROXY_TUNNEL|UND_ERR_ABORTED/,
+    "the proxy didn't connect to it. Check HTTPS_PROXY and NO_PROXY",
+  ],
 ];
 
-/** Explains a TLS error code, or returns `undefined` for other errors. */
-export function tlsHint(cause: string): string | undefined {
-  return TLS_HINTS.find(([pattern]) => pattern.test(cause))?.[1];
+/** A message that names a redirect has its own remedy, which our usual advice would contradict. */
+const REDIRECT = /\bredirects?\b/;
+
+/** Explains an error code from TLS or a proxy, or returns `undefined` for other errors. */
+export function connectionHint(cause: string): string | undefined {
+  return HINTS.find(([pattern]) => pattern.test(cause))?.[1];
 }
 
 /** Formats the error message for an unreachable URL. */
@@ -29,7 +36,8 @@ export function describeUnreachable(context: Context, url: string, cause = 'no a
   const advice = context.local?.unreachableAdvice() ?? 'Is the endpoint running?';
   // Keep just the system error code from the client's message, since our advice is more specific.
   const problem = /\(([A-Z_]+)\)$/.exec(cause)?.[1] ?? cause.replace(/\.+$/, '');
-  const reason = tlsHint(cause) ?? `${problem}. ${advice}`;
+  const reason =
+    connectionHint(cause) ?? (REDIRECT.test(problem) ? problem : `${problem}. ${advice}`);
   return `cannot reach ${url}: ${reason}`;
 }
 
@@ -60,10 +68,10 @@ export function describeSendError(
 /** Extracts the reason for a failed request, which `fetch` hides in `cause`. */
 export function describeCause(error: unknown): string {
   if (!isInstance(error, Error)) return String(error);
-  const cause = isInstance(error.cause, Error) ? error.cause : error;
-  const code = errorCode(cause) ?? '';
-  // `tlsHint` matches on the code rather than the message.
-  return tlsHint(code) !== undefined || cause.message === '' ? code : cause.message;
+  if (isInstance(error.cause, Error)) return describeCause(error.cause);
+  const code = errorCode(error) ?? '';
+  // `connectionHint` matches on the code rather than the message.
+  return connectionHint(code) !== undefined || error.message === '' ? code : error.message;
 }
 
 /** Appended to the error message, by HTTP status. */
@@ -81,7 +89,7 @@ export function describeResponse(url: string, status: number, body: unknown): st
   }
   const explanation = ownString(body, 'detail') ?? '';
   const detail = explanation === '' ? `${url} refused this (${code})` : explanation;
-  // This error names its own remedy, which has nothing to do with AEP_TOKEN.
-  const advice = code === 'proof-needed' ? undefined : ADVICE[status];
+  // These errors name their own remedy, which has nothing to do with AEP_TOKEN.
+  const advice = code === 'proof-needed' || REDIRECT.test(detail) ? undefined : ADVICE[status];
   return advice === undefined ? detail : `${detail}. ${advice}`;
 }
