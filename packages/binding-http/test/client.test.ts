@@ -93,7 +93,8 @@ it.each(['http://test/aep', 'http://test/', 'http://test//other'])(
 
 it.each([
   [401, 'Unauthorized', 'unauthorized'],
-  [401, '{"error":"expired"}', 'expired'],
+  [401, '{"error":"Unauthorized"}', 'unauthorized'],
+  [400, '{"error":"expired"}', 'expired'],
   [400, 'Bad Request', 'rejected'],
 ])("an app's own %i with the body %s has the code %s", async (status, body, code) => {
   const fetch = () => Promise.resolve(new Response(body, { status }));

@@ -1,5 +1,5 @@
 import { CodedError, ownString, sanitizeLine } from '@aepkit/utils';
-import { withGatewayAdvice } from '@aepkit/utils/http';
+import { refusalCode, withGatewayAdvice } from '@aepkit/utils/http';
 
 import type { EndpointResponse } from './transport.js';
 
@@ -7,8 +7,8 @@ import type { EndpointResponse } from './transport.js';
 const MAX_QUOTED_CHARS = 1_000;
 
 /**
- * Thrown by a binding's client half if the endpoint refuses. `code` is the response's `error`.
- * Without one, it's `unauthorized` for a 401, and otherwise `rejected`. `code` and `message` are
+ * Thrown by a binding's client half if the endpoint refuses. `code` is `unauthorized` for a 401,
+ * and otherwise the response's `error`, or `rejected` if it has none. `code` and `message` are
  * safe to print in a terminal, but `body` is not sanitized.
  */
 export class ResponseError extends CodedError<string> implements EndpointResponse {
@@ -20,7 +20,7 @@ export class ResponseError extends CodedError<string> implements EndpointRespons
 
   constructor({ status, body, retryAfterMs }: EndpointResponse) {
     super(
-      quote(body, 'error') ?? (status === 401 ? 'unauthorized' : 'rejected'),
+      refusalCode(status, quote(body, 'error')),
       quote(body, 'detail') ?? withGatewayAdvice(`the endpoint responded with ${status}`, status),
     );
     this.status = status;

@@ -63,6 +63,10 @@ it.each(['Unauthorized', '{"error":"session expired"}', '{"error":"not-found"}']
     ]) {
       await expect(attempt()).rejects.toMatchObject({ code: 'unauthorized', status: 401 });
     }
+    for (const client of [socket, http]) {
+      const items = await Array.fromAsync<unknown>(client.subscribe().items());
+      expect(items).toMatchObject([{ type: 'rejected', code: 'unauthorized' }]);
+    }
   },
 );
 

@@ -103,6 +103,7 @@ describe('the client', () => {
     await once(server.listen(0, '127.0.0.1'), 'listening');
     await using client = connect(`ws://127.0.0.1:${(server.address() as AddressInfo).port}`);
     await expect(Array.fromAsync(client.subscribe())).rejects.toMatchObject({ code, status });
+    expect(await Array.fromAsync(client.subscribe().items())).toMatchObject([{ code, status }]);
   });
 
   it('the client refuses a filter with an undefined field', async () => {
