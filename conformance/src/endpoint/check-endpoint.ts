@@ -1,4 +1,4 @@
-import { checkDuration, isInstance, ownString, sanitizeLine } from '@aepkit/utils';
+import { checkDuration, isInstance, ownString, rootCause, sanitizeLine } from '@aepkit/utils';
 import { errorCode } from '@aepkit/utils/files';
 
 import { CONTROL_CHECKS } from './control-checks.js';
@@ -99,6 +99,6 @@ async function discover(target: ResolvedTarget): Promise<Message | undefined> {
 /** `fetch` hides the real reason in `cause`, which may have a code but no message. */
 function describeError(error: unknown): string {
   if (!isInstance(error, Error)) return String(error);
-  const cause = isInstance(error.cause, Error) ? error.cause : error;
+  const cause = rootCause(error);
   return cause.message === '' ? (errorCode(cause) ?? cause.name) : cause.message;
 }

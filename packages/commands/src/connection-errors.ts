@@ -1,5 +1,5 @@
 import type { ClientError } from '@aepkit/client/http';
-import { isInstance, ownString } from '@aepkit/utils';
+import { isInstance, ownString, rootCause } from '@aepkit/utils';
 import { errorCode } from '@aepkit/utils/files';
 import { gatewayAdvice } from '@aepkit/utils/http';
 
@@ -68,10 +68,10 @@ export function describeSendError(
 /** Extracts the reason for a failed request, which `fetch` hides in `cause`. */
 export function describeCause(error: unknown): string {
   if (!isInstance(error, Error)) return String(error);
-  if (isInstance(error.cause, Error)) return describeCause(error.cause);
-  const code = errorCode(error) ?? '';
+  const cause = rootCause(error);
+  const code = errorCode(cause) ?? '';
   // `connectionHint` matches on the code rather than the message.
-  return connectionHint(code) !== undefined || error.message === '' ? code : error.message;
+  return connectionHint(code) !== undefined || cause.message === '' ? code : cause.message;
 }
 
 /** Appended to the error message, by HTTP status. */

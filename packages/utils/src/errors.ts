@@ -24,6 +24,11 @@ export function isStatusError(value: unknown, name: string): boolean {
   );
 }
 
+/** Returns the innermost `cause`, which is where `fetch` hides the reason for a failure. */
+export function rootCause(error: Error): Error {
+  return isInstance(error.cause, Error) ? rootCause(error.cause) : error;
+}
+
 /** Returns the message of any thrown value. */
 export function errorMessage(error: unknown): string {
   return isInstance(error, Error) ? error.message : String(error);

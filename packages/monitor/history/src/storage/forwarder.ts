@@ -1,7 +1,7 @@
 // Sends a history to another program.
 import type { WireEvent } from '@aepkit/envelope';
 import type { Logger } from '@aepkit/plugin';
-import { delay, own, systemTimers, Wakeup, within } from '@aepkit/utils';
+import { delay, own, rootCause, systemTimers, Wakeup, within } from '@aepkit/utils';
 import { backoffMs } from '@aepkit/utils/http';
 import { Slices } from '@aepkit/utils/slices';
 
@@ -179,7 +179,7 @@ export class Forwarder {
 export function describeSendError(error: unknown): string {
   if (!(error instanceof Error)) return String(error);
   if (error.name === 'AbortError') return 'the request timed out';
-  return error instanceof TypeError && error.cause instanceof Error
-    ? error.cause.message || 'the connection failed'
+  return error instanceof TypeError
+    ? rootCause(error).message || 'the connection failed'
     : error.message;
 }
