@@ -94,6 +94,7 @@ it.each<SettingSources>([
   { flags: { store: 'postgres://db:5432/app?user=ada@example.com' } },
   { flags: { store: 'postgres://ada@db:5432/app' }, env: { AEP_STORE: '' } },
   { options: { store: undefined } },
+  { env: { AEP_STORE: './$events' } },
   { env: { AEP_SCOPE: 'openid', AEP_STORE_MB: '', AEP_PORT: '' } },
 ])('a collector accepts %j', async (sources) => {
   await expect(check(sources)).resolves.toBeDefined();
@@ -103,6 +104,7 @@ it.each<[SettingSources, string]>([
   [{ env: { AEP_STORE: '' } }, 'AEP_STORE is empty'],
   [{ flags: { store: DATABASE_URL } }, 'put the URL in AEP_STORE'],
   [{ flags: { store: 'redis://:hunter2@a' } }, 'put the URL in AEP_STORE'],
+  [{ env: { AEP_DATA: DATABASE_URL } }, "AEP_DATA must be a folder's path"],
   [{ env: { AEP_PORT: '80a' } }, 'AEP_PORT must be'],
   [{ env: { AEP_STORE: 'tcp://db' } }, 'no plugin has a log for tcp:'],
   [
