@@ -44,10 +44,10 @@ it("aep collector loads a log from a folder, knows its errors, and never prints 
   const tokens = ['ada', 'kim'].map((name) => `${name} emit ${tokenOf(name)}\n`);
   await replaceFile(home.file('tokens'), tokens.join(''));
 
-  const collector = aepIn(home.path).start([
-    ...['collector', '--port', '0', '--log-level', 'debug', '--token-file', home.file('tokens')],
-    ...['--plugins', home.file('toy-log'), '--store', 'toy://me:hunter2@a:4222,b:4222'],
-  ]);
+  const collector = aepIn(home.path).start(
+    ['collector', '--port', '0', '--log-level', 'debug', '--token-file', home.file('tokens')],
+    { AEP_PLUGINS: home.file('toy-log'), AEP_STORE: 'toy://me:hunter2@a:4222,b:4222' },
+  );
   onTestFinished(async () => void (await collector.stop()));
   const [, url] = await collector.output(/ready at (http:[^,\s]+)/);
   const post = async (name: string, seq: number) => {
