@@ -65,8 +65,8 @@ it("aep collector loads a log from a folder, knows its errors, and never prints 
 
   expect(await post('ada', 0)).toMatch(/^202/);
   expect(await post('kim', 1)).toMatch(/^409.*session-taken/);
-  const { code, stderr } = await collector.stop();
+  const { code, stdout, stderr } = await collector.stop();
   expect(code).toBe(0);
   expect(stderr).toContain('store = (set)');
-  expect(stderr).not.toContain('hunter2');
+  expect(stdout + stderr).not.toContain('hunter2');
 });
