@@ -101,6 +101,9 @@ const OPTIONS: OptionNames<AcceptOptions> = {
  * Call it in the same tick as you accept the socket, or the `hello` is lost. It resolves with the
  * peer, or with `undefined` if the handshake fails, and never rejects.
  *
+ * Your socket has to limit a message's size, as `ws` does with `maxPayload`. One from
+ * `Deno.upgradeWebSocket` can't, so a single peer could exhaust your memory.
+ *
  * @throws TypeError if `socket` isn't a WebSocket
  * @throws RangeError or TypeError if an option is invalid
  * @example

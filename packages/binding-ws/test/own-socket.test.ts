@@ -346,6 +346,16 @@ describe('Events to the peer', () => {
     expect(socket.heard).toHaveLength(5);
   });
 
+  it('a socket that buffers every message is refilled as soon as it has sent them', async () => {
+    const clock = fakeClock();
+    const socket = await greeted({ source: () => buildSession(3) });
+    socket.bufferedAmount = 100_000;
+    await socket.say({ type: 'subscribe', id: 's' });
+    socket.bufferedAmount = 0;
+    await clock.advance(1);
+    expect(socket.heard).toContainEqual(expect.objectContaining({ seq: 2 }));
+  });
+
   it("a source that never waits lets other work run, and ends at the peer's close frame", async () => {
     const wire = buildWire();
     let hasEnded = false;
