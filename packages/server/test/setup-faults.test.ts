@@ -99,3 +99,28 @@ it.each([
   await aep.fetch(new Request(`https://aep.example${path}`, { method, headers }));
   expect(warnings).toMatchObject([[{ origin }, expect.stringContaining('allowedOrigins')]]);
 });
+
+it.each([
+  ['socket', connect],
+  ['stream', connectHttp],
+])('a %s that finds the server full is printed, and counted once', async (_, connectWith) => {
+  const logger = { warn: vi.fn(), error: vi.fn(), debug: vi.fn() };
+  await using aep = createServer({ login, logger, maxConnections: 1 });
+  const url = await aep.listen(0);
+  const { body } = await fetch(`${url}/stream`);
+  onTestFinished(() => body?.cancel());
+  expect(logger.warn).not.toHaveBeenCalled();
+
+  for (let attempt = 0; attempt < 2; attempt += 1) {
+    await using client = connectWith(url);
+    for await (const { type } of client.subscribe().items()) if (type === 'closed') break;
+  }
+  const info = expect.objectContaining({ code: 'too-many-connections' });
+  expect({ warnings: logger.warn.mock.calls, repeats: logger.debug.mock.calls }).toEqual({
+    warnings: [
+      [info, expect.stringContaining('Raise maxConnections')],
+      [info, 'a request was rejected'],
+    ],
+    repeats: [[info, 'a request was rejected']],
+  });
+});
