@@ -143,8 +143,8 @@ export default {
     },
     'tools/packaging': workspace({
       entry: ['drivers/*.mjs', 'src/global-setup.ts'],
-      // The smoke and Jest tests install them for their drivers.
-      ignoreDependencies: ['koffi', 'ws'],
+      // The smoke test installs it for its driver.
+      ignoreDependencies: ['koffi'],
     }),
     'tools/site': workspace({ entry: ['{api,run}.mjs'] }),
     'tools/scripts': workspace({ entry: ['*.mjs'] }),

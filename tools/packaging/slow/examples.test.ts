@@ -31,9 +31,9 @@ const RUN_ELSEWHERE = {
   // packages/monitor: adapters and agents
   'docs/contributing/adapters.md': 1,
   'packages/monitor/agents/README.md': 3,
-  // packages/server: frameworks, recipes-browser, next and components. Here: recipes
+  // packages/server: frameworks, recipes-browser, next, components and hosts. Here: recipes and runtimes
   'docs/kit/nextjs.md': 7,
-  'docs/kit/recipes.md': 11,
+  'docs/kit/recipes.md': 16,
   'packages/binding-http/README.md': 3,
   'packages/binding-sse/README.md': 5,
   'packages/binding-ws/README.md': 3,

@@ -7,10 +7,8 @@ import { describe, expect, inject, it } from 'vitest';
 
 import { command } from '../src/command.js';
 import { download } from '../src/pnpm.js';
-import { commonJsConfig, OLDEST_TYPESCRIPT, typeScriptConfigs } from '../src/typescript.js';
-import { ROOT } from '../src/workspace.js';
+import { commonJsConfig, OLDEST_TYPESCRIPT, TSC, typeScriptConfigs } from '../src/typescript.js';
 
-const TSC = join(ROOT, 'node_modules/typescript/bin/tsc');
 /** The AI SDK's own declarations only compile with `skipLibCheck`. Indented lines are details. */
 const AI_SDK_ERROR = /^node_modules\/\.pnpm\/(?:ai@|@ai-sdk\+).*\n(?: .*\n)*/gm;
 

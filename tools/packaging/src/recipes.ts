@@ -17,6 +17,14 @@ export const RECIPES: ReadonlyMap<string, string> = new Map(
   }),
 );
 
+/** The files of the app that runs on Bun, Deno and Cloudflare, by name. */
+export const PORTABLE_APP: ReadonlyMap<string, string> = new Map(
+  Array.from(
+    PAGE.slice(PAGE.indexOf('## Bun, Deno')).matchAll(/^```js\n(\/\/ (\S+)\n[^]*?)^```$/gm),
+    ([, code = '', name = '']) => [name, code],
+  ),
+);
+
 /** The Event that the page sends with curl. */
 export const SAMPLE_EVENT: string = /-d '([^']+)'/.exec(PAGE)?.[1] ?? '';
 

@@ -1,11 +1,14 @@
 import { globSync } from 'node:fs';
+import { join } from 'node:path';
 
-import type { Published } from './workspace.js';
+import { type Published, ROOT } from './workspace.js';
 
 interface Config {
   readonly compilerOptions: Readonly<Record<string, unknown>>;
   readonly files: readonly string[];
 }
+
+export const TSC: string = join(ROOT, 'node_modules/typescript/bin/tsc');
 
 /** The oldest TypeScript that we support. docs/reference/compatibility.md names it. */
 export const OLDEST_TYPESCRIPT = '5.7.2';

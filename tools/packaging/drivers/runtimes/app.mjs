@@ -7,7 +7,8 @@ import { createServer } from '@aepkit/server';
 import { streamText } from 'ai';
 import { convertArrayToReadableStream, MockLanguageModelV4 } from 'ai/test';
 
-export const createAep = () => createServer({ basePath: '/aep', token: process.env.AEP_TOKEN });
+export const createAep = (basePath = '/aep') =>
+  createServer({ basePath, token: process.env.AEP_TOKEN });
 export const aep = createAep();
 
 const shared = createLocalEmitter({ agent: 'shared' });
