@@ -54,9 +54,14 @@ const JOBS = {
       },
     },
     {
-      title: "Report a tool's output",
+      title: "Report a tool's output in full",
       task: 'A 4 KB result at full',
       peers: { OpenTelemetry: 'no validation or ceilings' },
+    },
+    {
+      title: "Report a tool's output, redacted",
+      task: 'A 4 KB result at redacted',
+      peers: { OpenTelemetry: 'no validation or redaction' },
     },
     {
       title: 'Redact 100 KB of text',
