@@ -21,8 +21,8 @@ const RUN_ELSEWHERE = {
   'packages/monitor/plugins/docs/core.md': 1,
   'packages/monitor/plugins/docs/live.md': 2,
   'packages/plugin/README.md': 3,
-  // docs/examples/support-chat
-  'README.md': 1,
+  // docs/examples/support-chat, and the README's first one in tools/scripts: walkthroughs
+  'README.md': 2,
   'docs/kit/manager-approval.md': 4,
   'docs/kit/support-chat.md': 9,
   // packages/ai-sdk: chat

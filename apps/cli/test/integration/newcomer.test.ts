@@ -75,8 +75,8 @@ it(
     for (const step of transcript.split(/^\$ /m).slice(1)) {
       const [command = '', ...output] = step
         .replace('127.0.0.1:8787', new URL(page.url()).host)
-        // After the first release, readers download this file.
-        .replace(' events.jsonl', ' docs/examples/events.jsonl')
+        // After the first release, readers download these files.
+        .replace(/ (events\.jsonl|redact\.mjs)/g, ' docs/examples/$1')
         .split('\n');
       expect(await run(command)).toBe(output.join('\n'));
     }

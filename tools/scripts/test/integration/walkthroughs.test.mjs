@@ -58,7 +58,11 @@ async function createWorkspace() {
 async function createProject() {
   const { folder } = await createWorkspace();
   await symlink(join(ROOT, 'node_modules'), join(folder, 'node_modules'));
-  await cp(join(folder, 'events.jsonl'), join(folder, 'docs/examples/events.jsonl'));
+  for (const file of ['events.jsonl', 'redact.mjs']) {
+    for (const place of ['.', 'docs/examples']) {
+      await cp(join(ROOT, 'docs/examples', file), join(folder, place, file));
+    }
+  }
   return folder;
 }
 
@@ -107,7 +111,7 @@ it.each(READERS)(
   'every line of the README works, and each search twice, if %s runs it',
   async (_who, marks, mayRun) => {
     needsCurl();
-    const [addToPath, ...steps] = findSteps(await readPage('README.md'));
+    const [program, addToPath, ...steps] = findSteps(await readPage('README.md'));
     const start = { command: 'aep monitor --port 8787 &', output: 'monitor ready at …' };
     const searches = steps.filter(({ command }) => /^(?:aep tail|curl) /.test(command));
     const delivery = searches.find(({ command }) => command.includes('--delivery'));
@@ -116,12 +120,21 @@ it.each(READERS)(
       output: `…\n1 Event acknowledged, up to cursor ${cursor}…`,
     }));
     const folder = await createProject();
-    await follow([addToPath, start, ...steps, ...searches, ...resumes.filter(mayRun)], {
+    await follow([program, addToPath, start, ...steps, ...searches, ...resumes.filter(mayRun)], {
       folder,
       variables: [`HOME=${folder}`, `PATH=${SYSTEM_PATH}`, ...marks],
     });
   },
 );
+
+it("the README shows the sample's second Event, and the program that it runs", async () => {
+  const page = await readPage('README.md');
+  const [event] = codeBlocks(page, 'json');
+  const [program] = codeBlocks(page, 'js');
+  const [, line] = (await readPage('docs/examples/events.jsonl')).split('\n');
+  expect(JSON.parse(event)).toEqual(JSON.parse(line));
+  expect(program).toBe(await readPage('docs/examples/redact.mjs'));
+});
 
 it("the collector's README puts its stored and new Events on a page", async () => {
   const blocks = codeBlocks(await readPage('apps/collector/README.md'), 'sh');
