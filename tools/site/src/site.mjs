@@ -76,7 +76,7 @@ async function writePages(repository) {
     const downloads = /<!-- .* every file here\. -->/.test(text) ? describeSchemaFiles() : '';
     write(join(PAGES, toRoute(file)), toPage(file, text, { sources, repository }) + downloads);
   }
-  const [example] = /^```js\n\/\/ On your server\n[^]*?^```$/m.exec(readSource('README.md'));
+  const [example] = /^```js\n\/\/ On your server[^]*?^```$/m.exec(readSource('README.md'));
   const home = readSource('tools/site/vitepress/home.md');
   write(
     join(PAGES, 'index.md'),

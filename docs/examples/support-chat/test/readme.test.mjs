@@ -13,7 +13,7 @@ import { expect, it, onTestFinished, vi } from 'vitest';
 import { z } from 'zod';
 
 const README = readFileSync(new URL('../../../../README.md', import.meta.url), 'utf8');
-const [, EXAMPLE] = /^```js\n(\/\/ On your server\n[^]*?)^```$/m.exec(README);
+const [, EXAMPLE] = /^```js\n(\/\/ On your server[^]*?)^```$/m.exec(README);
 
 const REFUND = [
   { type: 'tool-call', toolCallId: 'c1', toolName: 'refund', input: '{"order":1042}' },
