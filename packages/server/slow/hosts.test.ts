@@ -28,7 +28,7 @@ it.each([
     const { write, shell, run, remove } = await createProject({ WRANGLER_SEND_METRICS: 'false' });
     onTestFinished(remove);
     write({ 'package.json': JSON.stringify({ type: 'module', dependencies }) });
-    for (const [, code, name] of FILES) write({ [name!]: code!.replace('3000', port) });
+    for (const [, code, name] of FILES) write({ [name!]: code!.replaceAll('3000', port) });
     await run('node "$ROOT/tools/scripts/pack-kit.mjs" server client emitter');
     await run('npm install ./vendor/aepkit-*/*.tgz');
     await run(/^```sh\n([^]*?)^```$/m.exec(SECTION)![1]!);
@@ -51,7 +51,7 @@ it.each([
       await kim.getByRole('button', { name }).click();
       await kim.getByRole('button', { name }).waitFor({ state: 'detached' });
     }
-    await app.output(/aborted/i);
+    await app.output(/ended early: AbortError/);
     expect(await kim.innerText('body')).toBe('Ask for a refund');
   },
 );

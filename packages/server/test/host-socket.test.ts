@@ -125,6 +125,16 @@ describe('on Bun', () => {
     expect(logger.warn.mock.calls).toMatchObject([[{ error: 'too-large' }, expect.any(String)]]);
   });
 
+  it.each([
+    ['no handlers', () => expect.fail('set the websocket object')],
+    ["only the app's own handlers", () => true],
+  ])('a Bun.serve with %s is told what to write', async (_, upgrade) => {
+    const { aep } = createOn(GLOBALS);
+    aep.websocket();
+    const response = await aep.fetch(handshake(), { upgrade });
+    expect(await response.text()).toContain('websocket: aep.websocket()');
+  });
+
   it("a missing server is the setup's fault, but a caller who has left isn't", async () => {
     const { aep, logger } = createOn(GLOBALS);
     aep.websocket();
@@ -155,4 +165,10 @@ it("a Durable Object has no socket on a workerd that can't see slow readers", as
   expect(await (await aep.fetch(handshake(), ctx)).text()).toContain('update Wrangler');
   WebSocket.prototype = { bufferedAmount: 0 };
   expect(await offersSocket(aep, ctx)).toBe(true);
+});
+
+it("two Durable Objects can't share a server, since their Events wouldn't arrive", async () => {
+  const { aep } = createOn({});
+  await offersSocket(aep, { acceptWebSocket: vi.fn() });
+  await expect(offersSocket(aep, { acceptWebSocket: vi.fn() })).rejects.toThrow('in the object');
 });

@@ -31,7 +31,7 @@ const RUN_ELSEWHERE = {
   // packages/monitor: adapters and agents
   'docs/contributing/adapters.md': 1,
   'packages/monitor/agents/README.md': 3,
-  // packages/server: frameworks, recipes-browser, next, components and hosts. Here: recipes and runtimes
+  // packages/server: frameworks, recipes-browser, next and components. Here: recipes and runtimes
   'docs/kit/nextjs.md': 7,
   'docs/kit/recipes.md': 16,
   'packages/binding-http/README.md': 3,
