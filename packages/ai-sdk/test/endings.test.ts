@@ -6,7 +6,7 @@ import { call, FUNCTIONS, mockModel, openSession, refunding, text } from './supp
 
 const thought = { type: 'reasoning', text: 'Hmm' } as const;
 const refund = call('refund', { order: 7 });
-const halfCall = call('refund', {}, { input: '{"order": 7' });
+const halfCall = call('refund', {}, { toolCallId: 'half', input: '{"order": 7' });
 
 type Cases = Record<string, Parameters<typeof mockModel>>;
 
