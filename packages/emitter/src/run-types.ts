@@ -214,7 +214,10 @@ export interface ToolCall {
   deny(): void;
   /** Ends a call that never started, and tells every reader so. */
   cancel(): void;
-  /** `durationMs` defaults to the time since the call started, or since it was allowed. */
+  /**
+   * Ends the call with its result. An MCP error, `{ isError: true, content: […] }`, fails it
+   * instead. `durationMs` defaults to the time since the call started, or since it was allowed.
+   */
   complete(result?: unknown, durationMs?: number): void;
   /** Ends the call as failed. The emitter's `describeError` decides what its Event says. */
   fail(error: unknown, durationMs?: number): void;

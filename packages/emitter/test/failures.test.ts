@@ -21,6 +21,29 @@ it.each<[string, (run: Run) => unknown]>([
   expect(issues).toMatchObject([{ type: 'hidden', error: { message, cause: ERROR } }]);
 });
 
+const MCP_ERROR = {
+  isError: true,
+  content: [{ text: 'no route to' }, { type: 'image' }, { text: 'db.internal' }],
+};
+
+it('an MCP error fails its call and is hidden, but the program still gets it', async () => {
+  const { session, sent, issues } = await agent({ describeError: hide });
+  expect(await session.startRun().tool('find', {}, () => MCP_ERROR)).toBe(MCP_ERROR);
+  expect((await sent()).at(-1)).toMatchObject({ type: 'tool.failed', data: { error: HIDDEN } });
+  const cause = { message: 'no route to\ndb.internal', cause: MCP_ERROR };
+  expect(issues).toMatchObject([{ type: 'hidden', error: { cause } }]);
+});
+
+it.each([
+  [{ isError: true, content: [] }, 'tool.failed'],
+  [{ ...MCP_ERROR, isError: false }, 'tool.completed'],
+  [{ isError: true, content: 'a line of a log' }, 'tool.completed'],
+])('a call that is completed with %j ends in %s', async (result, type) => {
+  const { session, sent } = await agent();
+  session.startRun().startTool('find', {}).complete(result);
+  expect((await sent()).at(-1)!.type).toBe(type);
+});
+
 it("a timeout keeps its name, but not its signal's message", async () => {
   const { session, sent, issues } = await agent({ describeError: hide });
   const signal = AbortSignal.abort(new DOMException('db.internal is slow', 'TimeoutError'));

@@ -1,3 +1,4 @@
+import { elementsOf, own, ownString } from './json.js';
 import { isInstance } from './realms.js';
 
 /** The base class for aepkit's errors. Match on `code`, never on the message. */
@@ -32,4 +33,15 @@ export function rootCause(error: Error): Error {
 /** Returns the message of any thrown value. */
 export function errorMessage(error: unknown): string {
   return isInstance(error, Error) ? error.message : String(error);
+}
+
+/**
+ * Returns the message of an MCP tool's error, which comes back as a result instead of being thrown.
+ * Without MCP's list of `content`, an `isError` is just a tool's own data.
+ */
+export function findMcpError(result: unknown): string | undefined {
+  const content = own(result, 'content');
+  if (own(result, 'isError') !== true || !Array.isArray(content)) return undefined;
+  const texts = elementsOf(content).flatMap((part) => ownString(part, 'text') ?? []);
+  return texts.join('\n') || 'the tool reported an error';
 }

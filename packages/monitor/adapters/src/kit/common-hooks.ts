@@ -1,3 +1,5 @@
+import { findMcpError } from '@aepkit/utils';
+
 import type { AdapterSpec, HookMapping } from './adapter-spec.js';
 import { exitEvent } from './command-exit.js';
 import type { HookCall } from './hook-call.js';
@@ -70,11 +72,15 @@ export function commonSpec(agent: string): CommonSpec {
       Message: (call) => mapMessage(agent, call),
       Usage: (call) => mapUsage(agent, call),
       PreToolUse: (call) => ({ type: 'tool.requested', tool: commonTool(call) }),
-      PostToolUse: (call) => ({
-        type: 'tool.completed',
-        tool: commonTool(call),
-        data: { result: call.value('tool_response'), duration_ms: call.count('duration_ms') },
-      }),
+      PostToolUse(call) {
+        const tool = commonTool(call);
+        const result = call.value('tool_response');
+        const duration_ms = call.count('duration_ms');
+        const message = findMcpError(result);
+        return message === undefined
+          ? { type: 'tool.completed', tool, data: { result, duration_ms } }
+          : { type: 'tool.failed', tool, data: { error: { message }, duration_ms } };
+      },
       PostToolUseFailure: (call) => ({
         type: 'tool.failed',
         tool: commonTool(call),

@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs';
 
+import { commonSpec, defineAdapter } from '@aepkit/adapters/kit';
 import type { JsonObject } from '@aepkit/envelope';
 import { describe, expect, it } from 'vitest';
 
@@ -41,6 +42,19 @@ describe('readTrace', () => {
       buildSpan(3, 1, TOOL, { startMs: callMs, endMs: callMs }),
     ]);
     expect(turn!.at(-1)!.last_assistant_message).toBe(answer);
+  });
+
+  it.each([
+    [true, { type: 'tool.failed', data: { error: { message: 'Access denied' } } }],
+    [false, { type: 'tool.completed' }],
+  ])("reads an MCP result whose isError is %s, which its span's status omits", (isError, end) => {
+    const result = JSON.stringify({ content: [{ type: 'text', text: 'Access denied' }], isError });
+    const call = buildSpan(2, 1, { ...TOOL, 'gen_ai.tool.call.result': result });
+    const adapter = defineAdapter(commonSpec('shop')).create({ host: 'laptop', ceiling: 'full' });
+    const events = toPayloads([buildSpan(1, 0, SESSION), call])
+      .flat()
+      .flatMap((payload) => adapter.handle(payload).map(({ event }) => event));
+    expect(events.findLast(({ type }) => type.startsWith('tool.'))).toMatchObject(end);
   });
 
   const CHAT = { 'gen_ai.operation.name': 'chat' };
