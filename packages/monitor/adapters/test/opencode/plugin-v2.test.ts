@@ -224,6 +224,37 @@ it.each([
   expect(names().at(-1)).toBe(hook);
 });
 
+it.each([
+  [{ error: true }, 'Access denied', 'PostToolUseFailure'],
+  [{ error: true }, 'The user rejected permission to use this tool', 'PermissionReply'],
+  [{}, 'Error: a line of a log', 'PostToolUse'],
+])('an MCP call with %j and "%s" ends in %s, live and imported', async (metadata, text, hook) => {
+  const result = { content: [{ type: 'text', text }], metadata };
+  const { host } = await play([
+    event('session.step.started'),
+    event('session.tool.input.started', { id: 'c', name: 'execute' }),
+    event('session.tool.called', { id: 'c' }),
+    event('session.tool.success', { id: 'c', ...result }),
+  ]);
+  const tool = {
+    type: 'tool',
+    id: 'c',
+    name: 'execute',
+    state: { status: 'completed', ...result },
+  };
+  const message = {
+    type: 'assistant',
+    time: { created: LATER, completed: LATER },
+    content: [tool],
+  };
+  const findEnd = (calls: readonly JsonObject[]) =>
+    calls.findLast((call) => call.tool_name === 'execute')?.hook_event_name;
+  expect({
+    live: findEnd(host.sent.map(({ payload }) => payload)),
+    imported: findEnd(importedCalls([message])),
+  }).toEqual({ live: hook, imported: hook });
+});
+
 it('the sessions of OpenCode 2 end with the plugin', async () => {
   const { names, stop } = await play(until('session.tool.called'));
   await stop?.();
