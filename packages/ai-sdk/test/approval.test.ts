@@ -55,6 +55,8 @@ const searchResult = {
   result: 'three hits',
 } as const;
 
+const order = (order: number) => call('refund', { order });
+
 describe.each(FUNCTIONS)('%s', (_, generate) => {
   it.each<Pick<ObserveOptions, 'ask' | 'toolApproval'>>([
     { ask: ['refund'] },
@@ -228,6 +230,25 @@ describe.each(FUNCTIONS)('%s', (_, generate) => {
       expect(request.data?.prompt).toContain(`"order": ${order}`);
       await respond(request, order === 1 ? 'allow' : 'deny');
     }
+    await result;
+    expect(spy).not.toHaveBeenCalledWith({ order: 2 }, expect.anything());
+  });
+
+  it.each([
+    ['has run', [[order(1)], [order(2)]]],
+    // `generateText` holds back every call with the id of a denied one.
+    ['shares its id with a denied one', [[order(1), order(0)], [order(2)]]],
+  ])("a later call can't use the Allow of one that %s", async (_, responses) => {
+    const { session, answer } = await openSession();
+    const { spy, settings } = refunding();
+    const observed = observe({ session, ask: true });
+    // The app bypasses our approval for all but the first call.
+    const toolApproval = vi
+      .fn(({ toolCall }) => (toolCall.input.order === 0 ? 'denied' : 'approved'))
+      .mockImplementationOnce(observed.toolApproval as never) as never;
+    const model = mockModel(...responses, [text('Done')]);
+    const result = generate({ ...settings, model, ...observed, toolApproval });
+    await answer({ option: 'allow' });
     await result;
     expect(spy).not.toHaveBeenCalledWith({ order: 2 }, expect.anything());
   });
