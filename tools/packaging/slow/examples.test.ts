@@ -14,7 +14,7 @@ const EXPORTED_NAME = /(?<=^export )default|(?<=^export (?:async function|functi
 /** How many of a page's examples are run by another test than `readmes` or `alone`. */
 const RUN_ELSEWHERE = {
   // apps/cli: binding-guide, own-agent, plugin-examples, toy-log and interop. Here: frameworks
-  'docs/kit/own-agent.md': 10,
+  'docs/kit/own-agent.md': 11,
   'docs/kit/write-a-binding.md': 6,
   'docs/kit/write-a-log.md': 2,
   'docs/reference/compatibility.md': 1,
@@ -26,7 +26,7 @@ const RUN_ELSEWHERE = {
   'docs/kit/manager-approval.md': 4,
   'docs/kit/support-chat.md': 9,
   // packages/ai-sdk: chat
-  'packages/ai-sdk/README.md': 3,
+  'packages/ai-sdk/README.md': 5,
   'packages/ai-sdk/docs/reference.md': 1,
   // packages/monitor: adapters and agents
   'docs/contributing/adapters.md': 1,

@@ -169,6 +169,28 @@ describe.each(['OpenAI Agents SDK', 'LangGraph'])('the recipe for %s', (heading)
   });
 });
 
+it("the OpenAI Agents SDK's recipe asks about an MCP call, and reports its error", async () => {
+  const folder = join(lab, 'mcp');
+  await install('OpenAI Agents SDK', folder);
+  const [, wrapping] = readSection('OpenAI Agents SDK').match(/(?<=^```js\n)[^]*?(?=^```$)/gm)!;
+  const server = `const server = {
+    name: 'shop',
+    listTools: async () => [{ name: 'refund', inputSchema: { type: 'object', properties: {} } }],
+    callToolResult: async (_, { order }) =>
+      ({ isError: true, content: [{ type: 'text', text: 'no order ' + order }] }),
+  };`;
+  const program = readProgram('OpenAI Agents SDK')
+    .replace('const agent', `${server}${wrapping}const agent`)
+    .replace('tools: [refundTool]', 'tools');
+  writeFileSync(join(folder, 'agent.mjs'), program);
+  const { model, answer, end } = await start(folder, [{ order: 8 }, 'Sorry']);
+  await answer('allow');
+
+  const { sent } = await end();
+  expect(sent('tool.failed')).toMatchObject([{ data: { error: { message: 'no order 8' } } }]);
+  expect(model.requests[1]).toContain('no order 8');
+}, 600_000);
+
 describe('the recipe for your own app', () => {
   const folder = join(lab, 'own-app');
   beforeAll(async () => {

@@ -1,5 +1,5 @@
-// Runs the README's examples for a web server as printed. One tab has the class that `useChat`
-// wraps, and another has a client of a real server.
+// Runs the README's examples for MCP, a subagent and a web server as printed. One tab has the class
+// that `useChat` wraps, and another has a client of a real server.
 import { readFile } from 'node:fs/promises';
 
 import { connect } from '@aepkit/client';
@@ -9,17 +9,20 @@ import { createLocalEmitter, type LocalEmitterOptions } from '@aepkit/emitter/lo
 import type { AepEvent } from '@aepkit/envelope';
 import { createServer } from '@aepkit/server';
 import { shownIn } from '@aepkit/taxonomy/internal';
+import { createMCPClient } from '@ai-sdk/mcp';
+import { InMemoryTransport, McpServer } from '@modelcontextprotocol/server';
 import * as ai from 'ai';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { z } from 'zod';
 
-import { observe, pruneUnanswered } from '../../src/index.js';
+import { observe, type ObserveOptions, pruneUnanswered } from '../../src/index.js';
 import { call, lastPrompt, mockModel, refunding, text, typingModel, until } from '../support.js';
 
 const token = 'a-token-for-these-tests-only';
 const [route = '', streaming = '', chatPage = ''] = await readExamples('README.md');
 const [agent = ''] = await readExamples('docs/reference.md');
 const [sharedAgent = '', , rules = ''] = await readExamples('README.md', 'Ask before a tool runs');
+const [files = '', delegating = ''] = await readExamples('README.md', 'Use an MCP server');
 
 /** Returns the examples of a page, from a section onward. */
 async function readExamples(page: string, heading = 'In a web server'): Promise<string[]> {
@@ -61,6 +64,7 @@ async function openPage() {
     server,
     url,
     find,
+    observe: (options: object) => observe({ ...options, url, token } as ObserveOptions),
     allow: (request: AepEvent) => send(dispatcher.respond(request, { option: 'allow' })),
     stop: ({ session = '', run = '' }: AepEvent) =>
       send(dispatcher.command('control.cancel', { session, run, data: { scope: 'run' } })),
@@ -290,4 +294,48 @@ it('a refund to an email address is shown in full and allowed, between two messa
   await page.find('session.ended');
   await openTab(request)('One moment', 'Refunded');
   expect(spy).toHaveBeenCalledOnce();
+});
+
+const { generateText, isStepCount, tool, ToolLoopAgent } = ai;
+
+it('an allowed MCP call that its server refuses has failed, and the model reads why', async () => {
+  const page = await openPage();
+  const server = new McpServer({ name: 'files', version: '1' });
+  for (const name of ['write_file', 'edit_file', 'move_file', 'create_directory']) {
+    server.registerTool(name, {}, () => Promise.reject(new Error('Access denied')));
+  }
+  const [clientEnd, serverEnd] = InMemoryTransport.createLinkedPair();
+  await server.connect(serverEnd);
+  const model = mockModel([call('write_file')], [text('Sorry')]);
+  const Experimental_StdioMCPTransport = vi.fn(function () {
+    return clientEnd;
+  });
+  const scope = { createMCPClient, Experimental_StdioMCPTransport, generateText, isStepCount };
+  const done = evaluate(files, { ...scope, observe: page.observe, model }, 'undefined');
+  await page.allow(await page.find('attention.requested'));
+  await done;
+
+  expect(await page.find('tool.failed')).toMatchObject({ subject: 'write_file' });
+  expect(lastPrompt(model)).toContain('Access denied');
+});
+
+it("a subagent's call waits for approval, and Stop on its parent ends both", async () => {
+  const page = await openPage();
+  const { spy, settings } = refunding();
+  const parent = mockModel([call('billing', { prompt: 'Refund orders 7 and 8' })]);
+  const subagent = mockModel([call('refund', { order: 7 })], [call('refund', { order: 8 })]);
+  const model = mockModel();
+  model.doGenerate = (options) =>
+    (options.tools?.[0]?.name === 'billing' ? parent : subagent).doGenerate(options);
+  const scope = { generateText, isStepCount, tool, ToolLoopAgent, z, observe: page.observe };
+  const done = evaluate(delegating, { ...scope, ...settings, model }, 'undefined');
+  const stopped = expect(done).rejects.toMatchObject({ name: 'AbortError' });
+  await page.allow(await page.find('attention.requested'));
+  await page.find('attention.requested', 1);
+  await page.stop(await page.find('run.started'));
+  await stopped;
+
+  const ends = await Promise.all([0, 1].map((index) => page.find('run.cancelled', index)));
+  expect(ends.map(({ agent }) => agent).sort()).toEqual(['billing', 'support']);
+  expect(spy).toHaveBeenCalledExactlyOnceWith({ order: 7 }, expect.anything());
 });
