@@ -29,21 +29,15 @@ async function waitForServer(t) {
 }
 
 /** OpenCode 2 calls MCP tools from a script. */
-function write(t, path) {
-  const input = { path, content: 'papaya' };
-  const code = `return await tools.files.write_file(${JSON.stringify(input)})`;
+function use(t, tool, input) {
+  const code = `return await tools.files.${tool}(${JSON.stringify(input)})`;
   const isScript = t.agent.name === 'opencode2';
   return {
-    calls: [isScript ? { name: 'execute', input: { code } } : { name: 'files_write_file', input }],
+    calls: [isScript ? { name: 'execute', input: { code } } : { name: `files_${tool}`, input }],
   };
 }
 
-/** The server refuses the first write and makes the second. The person denies the third. */
-async function play(t) {
-  await waitForServer(t);
-  const paths = ['/outside/a', t.path('b'), t.path('c')];
-  await t.say('Save the list', [...paths.map((path) => write(t, path)), DONE]);
-}
+const write = (t, path) => use(t, 'write_file', { path, content: 'papaya' });
 
 export const scenarios = [
   {
@@ -52,7 +46,9 @@ export const scenarios = [
     expects: 'An MCP call that returns an error has failed, and one that you deny is denied.',
     prepare: (t) => addServer(t, { 'files_*': 'ask' }),
     async run(t) {
-      await play(t);
+      await waitForServer(t);
+      const paths = ['/outside/a', t.path('b'), t.path('c')];
+      await t.say('Save the list', [...paths.map((path) => write(t, path)), DONE]);
       for (const calls of [['running'], ['failed', 'running']]) {
         await t.agree('at the prompt', { calls, openRequests: 1 });
         await t.respond(await t.request(), '--option', 'allow');
@@ -74,15 +70,19 @@ export const scenarios = [
   {
     name: 'mcp-error-imported',
     agents: ['opencode2'],
-    expects: 'An import also knows which MCP call has failed.',
+    expects: 'An import also knows which MCP call has failed, and which was denied.',
     withoutHooks: true,
-    prepare: (t) => addServer(t, { 'files_*': 'allow' }),
+    prepare: (t) => addServer(t, { files_create_directory: 'ask' }),
     async run(t) {
-      await play(t);
+      await waitForServer(t);
+      const folder = use(t, 'create_directory', { path: t.path('c') });
+      await t.say('Save the list', [write(t, '/outside/a'), write(t, t.path('b')), folder, DONE]);
+      await t.dialog();
+      await t.no();
       await t.idle(DONE.text);
       const { code } = await t.aep.run('history', 'import', '--from', t.agent.aepName);
       t.expectNow('aep history import', code, 0);
-      await t.agree('after the import', { calls: ['failed', 'completed', 'completed'] });
+      await t.agree('after the import', { calls: ['failed', 'completed', 'denied'] });
     },
   },
 ];

@@ -10,7 +10,8 @@ import {
 } from '../kit/index.js';
 import { readDiffs } from './diffs.js';
 
-const REJECTED = /^(?:Error: )?The user (?:rejected permission|declined this|dismissed this)/;
+const REJECTED =
+  /^(?:Error: )?The user (?:rejected permission|declined this|dismissed this)|^Permission\.DeclinedError$/;
 const ABORTED =
   /User aborted the command\n<\/\w*metadata>$|^Tool execution (?:aborted|interrupted)\b/;
 /** The placeholder title until the model or the user names the session. */

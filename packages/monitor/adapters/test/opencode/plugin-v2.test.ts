@@ -226,7 +226,7 @@ it.each([
 
 it.each([
   [{ error: true }, 'Access denied', 'PostToolUseFailure'],
-  [{ error: true }, 'The user rejected permission to use this tool', 'PermissionReply'],
+  [{ error: true }, 'Permission.DeclinedError', 'PermissionReply'],
   [{}, 'Error: a line of a log', 'PostToolUse'],
 ])('an MCP call with %j and "%s" ends in %s, live and imported', async (metadata, text, hook) => {
   const result = { content: [{ type: 'text', text }], metadata };
