@@ -11,6 +11,9 @@ import { commonJsConfig, OLDEST_TYPESCRIPT, TSC, typeScriptConfigs } from '../sr
 
 /** The AI SDK's own declarations only compile with `skipLibCheck`. Indented lines are details. */
 const AI_SDK_ERROR = /^node_modules\/\.pnpm\/(?:ai@|@ai-sdk\+).*\n(?: .*\n)*/gm;
+/** Its MCP client lags behind it, so each has its own copy of the types for a tool. */
+const MCP_CLIENT_ERROR =
+  /^projects\/ai-sdk\/examples\/files\.mjs.* to type 'ToolSet'\.\n(?: .*\n)*/m;
 
 const lab = inject('lab');
 const configs = typeScriptConfigs(inject('packages'), lab);
@@ -26,7 +29,7 @@ describe('declarations, entries and README programs', () => {
         [TSC, '-p', name, '--singleThreaded', '--pretty', 'false'],
         { cwd: lab },
       );
-      expect((stdout + stderr).replace(AI_SDK_ERROR, '')).toBe('');
+      expect((stdout + stderr).replace(AI_SDK_ERROR, '').replace(MCP_CLIENT_ERROR, '')).toBe('');
     },
   );
 });
