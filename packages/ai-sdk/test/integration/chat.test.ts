@@ -332,7 +332,9 @@ it("a subagent's call waits for approval, and Stop on its parent ends both", asy
   const stopped = expect(done).rejects.toMatchObject({ name: 'AbortError' });
   await page.allow(await page.find('attention.requested'));
   await page.find('attention.requested', 1);
-  await page.stop(await page.find('run.started'));
+  // Each agent has its own connection, so their Events arrive in any order.
+  const turns = await Promise.all([0, 1].map((index) => page.find('run.started', index)));
+  await page.stop(turns.find(({ agent }) => agent === 'support')!);
   await stopped;
 
   const ends = await Promise.all([0, 1].map((index) => page.find('run.cancelled', index)));
