@@ -86,6 +86,25 @@ describe.each(FUNCTIONS)('%s', (_, generate) => {
     expect(ran).toEqual([1, 2]);
   });
 
+  it("a denied call doesn't get the late result of one with its id", async () => {
+    const { session, events, find } = await openSession();
+    const { ran, finish, settings } = refundingSlowly([refund(1, 'call_0')], [refund(2, 'call_0')]);
+    async function rule({ order }: { order: number }) {
+      if (order === 1) return 'not-applicable';
+      await finish(1);
+      await find('tool.completed');
+      return 'denied';
+    }
+    const options = { session, toolApproval: { refund: rule } };
+    await generate({ ...settings, ...observe(options as never) });
+
+    const calls = (await events('tool.')).filter(({ subject }) => subject === 'refund');
+    expect({ ran, types: calls.map(({ type }) => type) }).toEqual({
+      ran: [1],
+      types: ['tool.requested', 'tool.completed', 'tool.requested', 'tool.denied'],
+    });
+  });
+
   it('calls that run together with the same id each get their own result', async () => {
     const { session, find } = await openSession();
     const { finish, settings } = refundingSlowly([refund(1, 'call_0')], [refund(2, 'call_0')]);
