@@ -175,19 +175,22 @@ it("the OpenAI Agents SDK's recipe asks about an MCP call, and reports its error
   const [, wrapping] = readSection('OpenAI Agents SDK').match(/(?<=^```js\n)[^]*?(?=^```$)/gm)!;
   const server = `const server = {
     name: 'shop',
-    listTools: async () => [{ name: 'refund', inputSchema: { type: 'object', properties: {} } }],
-    callToolResult: async (_, { order }) =>
-      ({ isError: true, content: [{ type: 'text', text: 'no order ' + order }] }),
+    listTools: async () => [{ name: 'refund-order', inputSchema: { type: 'object', properties: {} } }],
+    callToolResult: async (name, { order }) =>
+      ({ isError: true, content: [{ type: 'text', text: name + ': no order ' + order }] }),
   };`;
   const program = readProgram('OpenAI Agents SDK')
     .replace('const agent', `${server}${wrapping}const agent`)
     .replace('tools: [refundTool]', 'tools');
   writeFileSync(join(folder, 'agent.mjs'), program);
-  const { model, answer, end } = await start(folder, [{ order: 8 }, 'Sorry']);
+  // The SDK gives the model another spelling of the name, which the server wouldn't know.
+  const { model, answer, end } = await start(folder, [{ order: 8, tool: 'refund_order' }, 'Sorry']);
   await answer('allow');
 
   const { sent } = await end();
-  expect(sent('tool.failed')).toMatchObject([{ data: { error: { message: 'no order 8' } } }]);
+  expect(sent('tool.failed')).toMatchObject([
+    { data: { error: { message: 'refund-order: no order 8' } } },
+  ]);
   expect(model.requests[1]).toContain('no order 8');
 }, 600_000);
 

@@ -8,6 +8,8 @@ import { text } from 'node:stream/consumers';
 interface Output {
   readonly text?: string;
   readonly order?: number | string;
+  /** Another name for that tool. */
+  readonly tool?: string;
 }
 
 /** A string is short for `{ text }`, an error is a 400, and `undefined` never responds. */
@@ -67,18 +69,19 @@ function sendStream(response: ServerResponse, events: readonly object[]): void {
   response.end(events.map((event) => `data: ${JSON.stringify(event)}\n\n`).join(''));
 }
 
-const toCall = (order: number | string) => ({
-  name: 'refund',
+const toCall = (order: number | string, name = 'refund') => ({
+  name,
   arguments: JSON.stringify({ order }),
 });
 /** Like a tokenizer, this can split an emoji. */
 const toTokens = (text = '') => text.match(/[^]{1,4}/g) ?? [];
 
-function toResponse(id: string, { text, order }: Output): object {
+function toResponse(id: string, { text, order, tool }: Output): object {
   const items: object[] = [{ type: 'reasoning', id: `${id}-reasoning`, summary: [] }];
   const content = [{ type: 'output_text', text, annotations: [] }];
   if (text !== undefined) items.push({ type: 'message', role: 'assistant', id, content });
-  if (order !== undefined) items.push({ type: 'function_call', call_id: id, ...toCall(order) });
+  if (order !== undefined)
+    items.push({ type: 'function_call', call_id: id, ...toCall(order, tool) });
   return {
     id,
     model: 'gpt-5.4',
@@ -101,10 +104,12 @@ function toResponseEvents(id: string, output: Output): object[] {
   ];
 }
 
-function toChatChunks(id: string, { text, order }: Output): object[] {
+function toChatChunks(id: string, { text, order, tool }: Output): object[] {
   const deltas: object[] = toTokens(text).map((content) => ({ content }));
   if (order !== undefined) {
-    deltas.push({ tool_calls: [{ index: 0, type: 'function', id, function: toCall(order) }] });
+    deltas.push({
+      tool_calls: [{ index: 0, type: 'function', id, function: toCall(order, tool) }],
+    });
   }
   const usage = {
     prompt_tokens: TOKENS.input,
