@@ -1,6 +1,7 @@
 import {
   experimental_createSteering,
   generateText,
+  streamText,
   tool,
   ToolLoopAgent,
   wrapLanguageModel,
@@ -56,6 +57,21 @@ const searchResult = {
 } as const;
 
 const order = (order: number) => call('refund', { order });
+
+it("a provider's call gets its end even if a stream's transform rebuilds the result", async () => {
+  const { session, types } = await openSession();
+  const experimental_transform = () =>
+    new TransformStream({
+      transform: (part: { type: string }, stream) =>
+        stream.enqueue(
+          part.type === 'tool-result' ? { ...part, providerExecuted: undefined } : part,
+        ),
+    });
+  const model = mockModel([searchCall, searchResult, text('Found it')]);
+  const settings = { model, prompt: 'Search', tools: { search }, experimental_transform };
+  await streamText({ ...settings, ...observe({ session }) }).consumeStream();
+  expect(await types('tool.')).toEqual(['tool.requested', 'tool.completed']);
+});
 
 describe.each(FUNCTIONS)('%s', (_, generate) => {
   it.each<Pick<ObserveOptions, 'ask' | 'toolApproval'>>([
