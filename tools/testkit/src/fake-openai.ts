@@ -80,8 +80,9 @@ function toResponse(id: string, { text, order, tool }: Output): object {
   const items: object[] = [{ type: 'reasoning', id: `${id}-reasoning`, summary: [] }];
   const content = [{ type: 'output_text', text, annotations: [] }];
   if (text !== undefined) items.push({ type: 'message', role: 'assistant', id, content });
-  if (order !== undefined)
+  if (order !== undefined) {
     items.push({ type: 'function_call', call_id: id, ...toCall(order, tool) });
+  }
   return {
     id,
     model: 'gpt-5.4',
