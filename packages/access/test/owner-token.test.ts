@@ -172,7 +172,9 @@ describe('a client of the owner', () => {
 it("a killed endpoint's token is stale even before its parent reaps it", async () => {
   needs('/proc');
   await using dir = await tempDir();
-  const parent = launch('sh', { args: ['-c', 'sleep 60 & echo $!; exec sleep 60'] });
+  // The caller's PATH may have nothing but Node and npm.
+  const script = 'PATH=$PATH:/usr/bin:/bin; sleep 60 & echo $!; exec sleep 60';
+  const parent = launch('sh', { args: ['-c', script] });
   onTestFinished(async () => void (await parent.stop()));
   const pid = Number((await parent.output(/\d+\n/))[0]);
   await vi.waitUntil(() => readProcessStat(parent.child.pid!).program === 'sleep', 30_000);
