@@ -6,7 +6,7 @@ import { homedir } from 'node:os';
 import { basename, dirname, join } from 'node:path';
 
 import { runProgram } from '@aepkit/agents/installation/programs';
-import { quoteWord } from '@aepkit/utils';
+import { delay, quoteWord, systemTimers } from '@aepkit/utils';
 import { readProcessCommand } from '@aepkit/utils/proc';
 
 import { queryPs, readsKeys, readVariables, TIMEOUT_MS } from './agent-terminal.js';
@@ -21,6 +21,7 @@ const SETUP_MS = 2000;
 const MAX_FOCUS_STEPS = 64;
 /** Larger than any screen. */
 const DUMP_BYTES = 262_144;
+const RETRY_DELAY_MS = 20;
 
 interface Address {
   readonly serverPid: number;
@@ -148,16 +149,20 @@ function accessByFocus(address: Address): Access {
   };
 }
 
-/** The server rewrites this file every second. */
+/** The server rewrites this file in place every second, so it can be empty for a moment. */
 async function readMetadata({ serverPid, socket }: Address): Promise<string> {
   const variable = await readVariables(serverPid);
   const cache = variable?.('XDG_CACHE_HOME') ?? join(variable?.('HOME') ?? homedir(), '.cache');
   const folder = join(cache, 'zellij', basename(dirname(socket)), 'session_info', basename(socket));
   const file = join(folder, 'session-metadata.kdl');
-  const stats = await stat(file);
-  const text = stats.isFile() && stats.size < DUMP_BYTES ? await readFile(file, 'utf8') : '';
-  if (!text.includes('\npanes {')) throw new Error("Zellij's session metadata is incomplete");
-  return text;
+  const deadline = Date.now() + TIMEOUT_MS;
+  while (Date.now() < deadline) {
+    const stats = await stat(file);
+    const text = stats.isFile() && stats.size < DUMP_BYTES ? await readFile(file, 'utf8') : '';
+    if (text.includes('\npanes {')) return text;
+    await delay(systemTimers, RETRY_DELAY_MS);
+  }
+  throw new Error("Zellij's session metadata is incomplete");
 }
 
 /**

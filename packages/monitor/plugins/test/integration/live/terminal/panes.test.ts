@@ -1,6 +1,6 @@
 // The same demands on each real terminal. `cat` stands in for the agent, and records its input.
 import { execFile, spawn, spawnSync } from 'node:child_process';
-import { mkdir, readFile, writeFile } from 'node:fs/promises';
+import { glob, mkdir, readFile, rename, symlink, truncate, writeFile } from 'node:fs/promises';
 import { promisify } from 'node:util';
 
 import { findAgentProcess, parseProcess, processScope } from '@aepkit/agents/process';
@@ -109,6 +109,11 @@ function waitForPane(find: () => Promise<Pane | undefined>): Promise<Pane> {
   }, WAIT);
 }
 
+/** Up to 0.43, the socket's folder is named after the version. */
+function isOldZellij({ terminal }: Pane): boolean {
+  return /\/0\.\d+\.\d+\//.test(terminal.socket);
+}
+
 describe.for(['tmux', 'Zellij', 'kitty'] as const)('%s', (program) => {
   it(`in ${program}, only the agent's own pane is read and typed into`, SLOW, async () => {
     const { findAgent, split } = await TERMINALS[program]();
@@ -203,14 +208,30 @@ it('Zellij never types into other panes, whatever has the focus or is claimed', 
   await pane.focus();
   await zellij('action', 'toggle-active-sync-tab');
   // A newer Zellij addresses the pane, and so ignores both the focus and the synchronization.
-  if (/\/0\.\d+\.\d+\//.test(pane.terminal.socket)) {
-    await expect.poll(() => pane.acceptsKeys(), WAIT).toBe(false);
-  }
+  if (isOldZellij(pane)) await expect.poll(() => pane.acceptsKeys(), WAIT).toBe(false);
   await pane.submit(seen);
   expect(await second.input()).toBe('');
 
   await split('env', 'ZELLIJ_PANE_ID=0', 'sh', 'agent', 'third');
   expect(await (await findAgent('third')).findPane()).toBeUndefined();
+});
+
+it('a key waits while Zellij rewrites its metadata, but not forever', SLOW, async () => {
+  const { dir, findAgent } = await TERMINALS.Zellij();
+  const agent = await findAgent('first');
+  const pane = await waitForPane(agent.findPane);
+  skipUnless(isOldZellij(pane), 'needs Zellij 0.43 or older');
+  const files = await Array.fromAsync(glob(dir.file('.cache/zellij/**/session-metadata.kdl')));
+  const metadata = files[0]!;
+
+  await truncate(metadata);
+  await pane.press(['Escape']);
+  await expect.poll(agent.input, WAIT).toBe('\x1b');
+
+  // From now on it stays empty, as on a full disk.
+  await symlink('/dev/null', dir.file('empty'));
+  await rename(dir.file('empty'), metadata);
+  await expect(pane.press(['Escape'])).rejects.toThrow('is incomplete');
 });
 
 it("an agent elsewhere gets no pane by naming kitty's socket", SLOW, async () => {
