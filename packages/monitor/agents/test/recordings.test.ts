@@ -1,6 +1,6 @@
 import { AdapterError } from '@aepkit/adapters/kit';
 import { type AepEvent, CAPTURES } from '@aepkit/envelope';
-import { buildActivity, type Change } from '@aepkit/model/activity';
+import { buildActivity, type Change, findResult, formatResult } from '@aepkit/model/activity';
 import { StreamValidator, validatePayload } from '@aepkit/taxonomy';
 import { expect, it } from 'vitest';
 
@@ -62,6 +62,15 @@ it.for(toured)(
     }
   },
 );
+
+it.for(agents)('the recorded calls of $name open to text, live and imported', async (agent) => {
+  const outputs = [...liveEvents(agent), ...(await pastEvents(agent))]
+    .filter(({ type }) => type === 'tool.completed')
+    .map(({ subject = '', data }) => formatResult(subject, findResult(data) ?? ''));
+  expect(outputs.join('\n')).toContain('hello');
+  const PAYLOAD = /\\n|stdout|llmContent|returnDisplay|isImage|Chunk ID|Wall time|^- text:/m;
+  expect(outputs.filter((output) => PAYLOAD.test(output))).toEqual([]);
+});
 
 it.for(agents)(
   'the adapter of $name takes unknown hooks, ignores unknown members, and never crashes on a wrong one',

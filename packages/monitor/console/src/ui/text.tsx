@@ -1,5 +1,6 @@
 // Renders agent text, which is untrusted and can be very long.
 import { toPlainText } from '@aepkit/model/activity';
+import { splitAtRightToLeftWords } from '@aepkit/model/preview';
 import { formatCount } from '@aepkit/utils';
 import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
@@ -48,6 +49,12 @@ export function Text({ text }: { text: string }) {
   return renderMatches(visible(text), LONG_WORD, { match, between: (part) => part });
 }
 
+/** Like {@link Text}, but keeps Hebrew and Arabic words in the order in which a shell reads them. */
+export function CodeText({ text }: { text: string }) {
+  const parts = splitAtRightToLeftWords(text).map(plainText);
+  return <>{parts.map((part, index) => (index % 2 === 1 ? <bdi>{part}</bdi> : part))}</>;
+}
+
 export interface Size {
   readonly lines: number;
   readonly chars: number;
@@ -86,12 +93,18 @@ export function ShowMore({ rest, missing = 0, onClick }: ShowMoreProps) {
 }
 
 /** Shows a call's input or output a page at a time, with error lines highlighted. */
-export function Output({ text }: { text: string }) {
+export function Output({ text, isCommand = false }: { text: string; isCommand?: boolean }) {
   const [pages, setPages] = useState(0);
   const visibleText = truncate(text, sizeAfter(pages, FIRST_PAGE));
   return (
     <>
-      <pre>{renderMatches(visibleText, ERROR_LINE, { match: errorLine, between: plainText })}</pre>
+      <pre>
+        {isCommand ? (
+          <CodeText text={visibleText} />
+        ) : (
+          renderMatches(visibleText, ERROR_LINE, { match: errorLine, between: plainText })
+        )}
+      </pre>
       <ShowMore rest={text.slice(visibleText.length)} onClick={() => setPages(pages + 1)} />
     </>
   );

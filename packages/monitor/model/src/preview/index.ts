@@ -10,6 +10,7 @@ export {
   listWarnings,
   MAY_HAVE_WARNING,
 } from './shown-in.js';
+export { keepWordOrder, mayBeCommand, splitAtRightToLeftWords } from './word-order.js';
 
 export type { Block, BlockType, Detour, Excerpt, Obstacle, Preview } from './preview.js';
 export type { Rule } from './rule.js';
