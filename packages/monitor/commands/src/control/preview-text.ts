@@ -7,6 +7,7 @@ import {
   type Block,
   type BlockType,
   describeObstacle,
+  keepWordOrder,
   listWarnings,
   markText,
   type Preview,
@@ -63,7 +64,7 @@ export function describeOnlyFile(preview: Preview | undefined): string | undefin
 
 function describeFile({ type, name }: Block): string | undefined {
   const verb = FILE_VERBS[type];
-  return verb === undefined ? undefined : `${verb} ${markLine(name)}`;
+  return verb === undefined ? undefined : `${verb} ${markCode(name)}`;
 }
 
 /** Renders a preview, or the reason why it can't be shown. `label` precedes argument names. */
@@ -77,8 +78,9 @@ export function previewLines(preview: Preview, label = 'Argument'): string[] {
       const heading = isNamed && index === 0 ? [] : [paint.bold(capitalize(file))];
       return [...heading, ...diffLines(block)];
     }
-    const body = toLines(block).map(({ text }) => quote(markLine(text)));
-    return block.type === 'argument' ? [`${label} ${markLine(block.name)}`, ...body] : body;
+    const texts = toLines(block).map(({ text }) => text);
+    const body = (block.type === 'plan' ? texts.map(markLine) : markCodeLines(texts)).map(quote);
+    return block.type === 'argument' ? [`${label} ${markCode(block.name)}`, ...body] : body;
   });
   return obstacle === undefined ? lines : [...lines, paint.red(describeObstacle(obstacle))];
 }
@@ -87,8 +89,8 @@ export function previewLines(preview: Preview, label = 'Argument'): string[] {
 export function warningLines(payload: unknown, preview: Preview | undefined): string[] {
   const detours = (preview?.detours ?? []).flatMap(({ text, path }) =>
     text === ''
-      ? `Runs in ${markLine(path)}`
-      : [`The path ${markLine(text)}`, `leads to ${markLine(path)}`],
+      ? `Runs in ${markCode(path)}`
+      : [`The path ${markCode(text)}`, `leads to ${markCode(path)}`],
   );
   return [...listWarnings(payload).map((warning) => paint.red(warning)), ...detours];
 }
@@ -118,6 +120,16 @@ export function markLine(text: string): string {
     return paint.yellow(part);
   });
   return parts.join('');
+}
+
+/** Like {@link markLine}, for a command, a path or anything else that a program reads in order. */
+function markCode(text: string): string {
+  return keepWordOrder(markLine(text));
+}
+
+/** Marks lines together, since one of them alone may not look like part of a command. */
+export function markCodeLines(lines: readonly string[]): string[] {
+  return lines.length === 0 ? [] : keepWordOrder(lines.map(markLine).join('\n')).split('\n');
 }
 
 /** Returns the description of a form field or one of its choices, if there is one. */

@@ -5,6 +5,7 @@ import type { AepEvent } from '@aepkit/envelope';
 import { describeTests, findToolAction } from '@aepkit/model/activity';
 import type { Call, Session } from '@aepkit/model/api';
 import { type Client, listSessions } from '@aepkit/model/api/client';
+import { keepWordOrder } from '@aepkit/model/preview';
 
 import { RequestError } from '../client/api.js';
 import { findAgentTitle } from '../sessions/session-text.js';
@@ -81,7 +82,7 @@ function formatCommand(call: Call): string {
 }
 
 function clipCommand(text: string): string {
-  return clip(oneLine(text), MAX_COMMAND_COLUMNS);
+  return keepWordOrder(clip(oneLine(text), MAX_COMMAND_COLUMNS));
 }
 
 /** A relay has no such routes, and a restricted token may not use them. */

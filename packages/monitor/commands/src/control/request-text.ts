@@ -10,7 +10,7 @@ import {
   readGuardrailReason,
   readPermission,
 } from '@aepkit/model/activity';
-import { findRule, HAS_DETOURS, type Preview } from '@aepkit/model/preview';
+import { findRule, HAS_DETOURS, keepWordOrder, type Preview } from '@aepkit/model/preview';
 import type { Choice } from '@aepkit/taxonomy';
 import { parseChoices } from '@aepkit/taxonomy/internal';
 import { elementsOf, own, ownString, quoteWord } from '@aepkit/utils';
@@ -18,6 +18,7 @@ import { elementsOf, own, ownString, quoteWord } from '@aepkit/utils';
 import {
   describeOnlyFile,
   findDescription,
+  markCodeLines,
   markLine,
   previewLines,
   quote,
@@ -131,7 +132,7 @@ function permissionLines(prompt: string, tool: string | undefined, card: Card): 
   const { what, why } = isOwnHeading ? readPermission(promptText) : { what: promptText, why: null };
   const lines = what === '' ? [] : what.replace(/\n$/, '').split('\n');
   return [
-    ...lines.map((line) => quote(markLine(line))),
+    ...markCodeLines(lines).map(quote),
     ...(preview === undefined ? [] : previewLines(preview)),
     ...(why === null ? [] : ['', `Agent's reason: ${markLine(why)}`]),
   ];
@@ -140,7 +141,9 @@ function permissionLines(prompt: string, tool: string | undefined, card: Card): 
 function contextLines(data: NonNullable<AepEvent['data']>): string[] {
   if (data.context === undefined) return [];
   const context = escapeText(JSON.stringify(data.context));
-  return [quote(data.kind === 'permission' ? context : clip(context, MAX_CONTEXT_COLUMNS))];
+  return [
+    quote(data.kind === 'permission' ? keepWordOrder(context) : clip(context, MAX_CONTEXT_COLUMNS)),
+  ];
 }
 
 /** Returns the whole rule that "always allow" would save. */
@@ -148,7 +151,7 @@ function ruleLines(data: unknown): string[] {
   const rule = findRule(data);
   if (rule === undefined) return [];
   const heading = `"Always allow" also covers this, ${markLine(rule.scope)}:`;
-  return [heading, ...rule.patterns.map((pattern) => quote(markLine(pattern)))];
+  return [heading, ...markCodeLines(rule.patterns).map(quote)];
 }
 
 function promptLines(prompt: string): string[] {

@@ -108,6 +108,18 @@ describe('requestLines', () => {
     expect(text(ask({ prompt }))).toContain('\\u001b[2Kok\\u00a0#; rm -r ~');
   });
 
+  it('a card keeps right-to-left words in order, even on a line without anything else', () => {
+    const [alef, bet] = ['\u05d0', '\u05d1'];
+    const command = `cp \\\n${alef} ${bet}`;
+    const inOrder = `  \u200e${alef}\u200e \u200e${bet}\u200e`;
+    expect(text(ask({ prompt: command }))).toContain(inOrder);
+    for (const type of ['command', 'argument', 'plan'] as const) {
+      const preview = { blocks: [{ type, name: 'script', text: command }] };
+      expect(text(ask({}), { preview }).includes(inOrder), type).toBe(type !== 'plan');
+    }
+    expect(text(ask({ prompt: `${alef} ${bet}?` }))).toContain(`  ${alef} ${bet}?`);
+  });
+
   it('a permission prompt shows its preview and its warning', () => {
     const data = { prompt: 'Permission requested: Edit\n/shop/a', 'aepkit.leaves_sandbox': true };
     const blocks = [

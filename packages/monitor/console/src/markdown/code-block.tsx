@@ -4,7 +4,7 @@ import { useContext, useMemo } from 'preact/hooks';
 import type { Token } from '../syntax/highlight.js';
 import { useTokenizer } from '../syntax/syntax.js';
 import { CopyButton } from '../ui/button.js';
-import { MarkedText, OnCard } from '../ui/marked-text.js';
+import { MarkedCode, MarkedText, OnCard } from '../ui/marked-text.js';
 import { Text } from '../ui/text.js';
 
 /** False in an exported file, where a button would do nothing. */
@@ -25,7 +25,7 @@ export function CodeBlock({ code, info }: { code: string; info: string }) {
         </span>
         {hasScript && !isOnCard && <CopyButton text={code} class="not-phone" />}
       </p>
-      <pre>{lines?.map(renderLine) ?? <MarkedText text={code} />}</pre>
+      <pre>{lines?.map(renderLine) ?? <MarkedCode text={code} />}</pre>
     </div>
   );
 }

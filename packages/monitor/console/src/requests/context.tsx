@@ -6,7 +6,7 @@ import { agentName, type SessionRequest } from '../data/live.js';
 import { useLoad } from '../data/load.js';
 import { isPaired } from '../data/source.js';
 import { visible } from '../lib/format.js';
-import { toPlainLine } from '../ui/text.js';
+import { CodeText, toPlainLine } from '../ui/text.js';
 import { TestResult } from '../ui/work.js';
 
 const RECENT_ITEMS = 20;
@@ -44,7 +44,9 @@ export function RequestContext({ request }: { request: SessionRequest }) {
         <div>
           <h3 class="caption">Last command</h3>
           <p class="inline">
-            <code class="cut">{visible(command.text ?? '')}</code>
+            <code class="cut">
+              <CodeText text={command.text ?? ''} />
+            </code>
             <TestResult {...command} />
             {command.tests === null && command.outcome === 'failed' && (
               <span class="number bad">Failed</span>

@@ -10,6 +10,7 @@ import { formatCount } from '@aepkit/utils';
 import type { SessionRequest } from '../data/live.js';
 import { isPaired } from '../data/source.js';
 import { formatCost, visible } from '../lib/format.js';
+import { MarkedCode } from '../ui/marked-text.js';
 import { useRecentWork } from './context.js';
 import { readItems } from './fields.js';
 import { Options } from './options.js';
@@ -57,7 +58,9 @@ function RepeatedFailure({ request, reason }: FailureProps) {
   const text = failedBefore?.times === reason.times ? failedBefore.text : null;
   return (
     <>
-      <pre class="well command">{visible(text ?? reason.tool)}</pre>
+      <pre class="well command">
+        <MarkedCode text={text ?? reason.tool} />
+      </pre>
       {failure?.errorLine && <pre class="bad">{visible(failure.errorLine)}</pre>}
       <p class="dim">
         If you continue, aepkit asks again after{' '}

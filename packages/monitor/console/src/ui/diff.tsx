@@ -9,7 +9,7 @@ import { useContext, useMemo } from 'preact/hooks';
 import { splitPath } from '../lib/format.js';
 import type { Token } from '../syntax/highlight.js';
 import { type Tokenize, useTokenizer } from '../syntax/syntax.js';
-import { MarkedText, OnCard } from './marked-text.js';
+import { MarkedCode, MarkedText, OnCard } from './marked-text.js';
 import { Text } from './text.js';
 
 const SIGNS: Partial<Record<Line['type'], string>> = { added: '+', removed: '−' };
@@ -22,9 +22,9 @@ export function FilePath({ path }: { path: string }) {
   const { folder, base } = splitPath(path);
   return (
     <code class="file-path">
-      <MarkedText text={folder} />
+      <MarkedCode text={folder} />
       <b>
-        <MarkedText text={base} />
+        <MarkedCode text={base} />
       </b>
     </code>
   );

@@ -21,7 +21,7 @@ import {
   visibleText,
   type Work,
 } from '@aepkit/model/activity';
-import { listWarnings, toMarkedString } from '@aepkit/model/preview';
+import { keepWordOrder, listWarnings, toMarkedString } from '@aepkit/model/preview';
 import { shownIn } from '@aepkit/taxonomy/internal';
 import { cutText, elementsOf, own } from '@aepkit/utils';
 
@@ -113,7 +113,7 @@ export async function composeMessage(
   const { warning = '', isPartial = false, needsContent = true } = details;
 
   const fullText = values['notify-text'] ? content : '';
-  const { snippet, isCut } = fitContent(fullText, { reason, redact, isPartial });
+  const { snippet, isCut } = fitContent(fullText, { mark: chooseMark(trigger), redact, isPartial });
   const isWhole = !needsContent || (values['notify-text'] && !isCut && !isPartial);
 
   const summary = `${agent}${location}${describeSender(trigger.sender)} ${action}.`;
@@ -140,19 +140,26 @@ export async function composeMessage(
 }
 
 type Redact = (text: string) => string;
+type Mark = (text: string) => string;
 
 function nameProject(project: string | null, redact: Redact): string | undefined {
   const [name] = project === null ? [] : nameProjects([project]).values();
   return name === undefined ? undefined : shortenName(redact(name));
 }
 
+/** Returns how to show a text so that it can't mislead. */
+function chooseMark(trigger: Trigger): Mark {
+  if (trigger.reason !== 'asks-you') return visibleText;
+  if (trigger.request.kind !== 'permission') return toMarkedString;
+  return (text) => keepWordOrder(toMarkedString(text));
+}
+
 /** Returns the part of the content that a notification shows, and whether there is more. */
 function fitContent(
   fullText: string,
-  { reason, redact, isPartial }: { reason: Trigger['reason']; redact: Redact; isPartial: boolean },
+  { mark, redact, isPartial }: { mark: Mark; redact: Redact; isPartial: boolean },
 ) {
   const excerpt = cutText(redact(cutText(fullText, MAX_SEARCHED_CHARS)), MAX_CHARS);
-  const mark = reason === 'asks-you' ? toMarkedString : visibleText;
   // Escaping invisible characters lengthens the text, so truncate it again.
   const escapedText = mark(excerpt);
   const snippet = cutText(escapedText, MAX_CHARS).split('\n', MAX_LINES).join('\n');

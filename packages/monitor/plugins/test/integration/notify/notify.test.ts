@@ -276,6 +276,15 @@ it('a finished and a failed turn notify once, but old, cancelled and made-up one
   expect((await server.next()).json.title).toBe('script failed');
 });
 
+it('a message keeps the right-to-left words of a command in order', async () => {
+  await useWebhook({ 'notify-text': true });
+  const agent = ask('order', 'cp \u05d0 \u05d1');
+  const { text, buttons } = (await server.next()).json;
+  expect(text).toContain('cp \u200e\u05d0\u200e \u200e\u05d1\u200e');
+  await press(buttons[0]);
+  expect(await agent).toContain('"allow"');
+});
+
 it("the end of a turn isn't announced again after the settings change", async () => {
   await useWebhook();
   await tell('done', ['run.started', 'run.finished']);
