@@ -13,6 +13,7 @@ import {
   percentChange,
   phraseWant,
   readGuardrailReason,
+  visibleText,
 } from '../../src/activity/index.js';
 
 it('formatWhen gives the time today, and otherwise the day', () => {
@@ -118,3 +119,17 @@ it.each([
 ])('an incomplete cost of which %d is guessed has one mark: %s', (guessedUsd, text) => {
   expect(formatCost({ usd: 0.29, guessedUsd, unpricedTokens: 5 })).toBe(text);
 });
+
+it.for(['می\u200cخواهم', 'API\u200cها', 'അവന്\u200d', '👩🏽\u200d💻'])(
+  'visibleText keeps the joiner in %s',
+  (text) => {
+    expect(visibleText(text)).toBe(text);
+  },
+);
+
+it.for(['r\u200cm', 'a\u200d1', 'a\u200d💻', 'д\u200cа', 'م\u200bن', 'م\u202eن'])(
+  'visibleText escapes any other invisible character %#',
+  (text) => {
+    expect(visibleText(text)).toContain('\\u20');
+  },
+);

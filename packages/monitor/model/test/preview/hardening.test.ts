@@ -16,6 +16,12 @@ it.each([
   ['a Cyrillic label in a host name', '\u0430\u0441\u0435.com', '\\u0430\\u0441\\u0435.com'],
   ['a Greek letter in a Latin word', 'g\u03bfod', 'g\\u03bfod'],
   ['a Greek letter in a Cyrillic word', 'д\u03bfм', 'д\\u03bfм'],
+  ['a joiner in a Persian word', 'rm \u0633\u200c\u0633', 'rm \u0633\\u200c\u0633'],
+  ['a label beside an honest one', '\u0430\u0441\u0435.файл.com', '\\u0430\\u0441\\u0435.файл.com'],
+  ['a Russian letter in a Latin name', 'gitфhub.com', 'git\\u0444hub.com'],
+  ['a label with a rare letter', 'ф\u0455.org', '\\u0444\\u0455.org'],
+  ['a label of two alphabets', '\u0430\u05d0.org', '\\u0430\\u05d0.org'],
+  ['a label whose ы passes for bl', 'ы\u0435.org', '\\u044b\\u0435.org'],
 ])('%s is shown as its code', (_name, text, marked) => {
   expect(toMarkedString(text)).toBe(marked);
 });
@@ -26,6 +32,17 @@ it.each(['echo "Привет, мир"\n\tls', 'Größe café', 'npmで実行', '
     expect(markText(text)).toEqual([{ type: 'text', text }]);
   },
 );
+
+it.each([
+  'отчёт.txt',
+  'мой_отчёт-2.tar.gz'.normalize('NFD'),
+  'Λίστα.md',
+  'חשבונית.pdf',
+  'گزارش.txt',
+  'रिपोर्ट.txt',
+])('a file name that cannot pass for Latin stays as it is: %s', (name) => {
+  expect(toMarkedString(`rm ${name}`)).toBe(`rm ${name}`);
+});
 
 it('a preview replaces the text of a request, and nothing that an answer depends on', () => {
   const choice = { id: 'a', label: '[REDACTED:email]' };
