@@ -99,7 +99,7 @@ function ReplyField(props: ReplyFieldProps) {
     field.current?.focus();
   };
   const onKeyDown = (event: KeyboardEvent): void => {
-    const isPlain = !event.shiftKey && !event.altKey && !event.isComposing;
+    const isPlain = !event.shiftKey && !event.altKey;
     const hasModifier = event.ctrlKey || event.metaKey;
     if (event.key !== 'Enter' || !isPlain || (isTouch.value && !hasModifier)) return;
     event.preventDefault();

@@ -8,6 +8,7 @@ import { clamp, classes } from '../lib/utils.js';
 import { Button } from './button.js';
 import { Icon } from './icon.js';
 import * as icons from './icons.js';
+import { getKeyName } from './keys.js';
 
 const MARGIN_PX = 8;
 const ITEM = '[role^=menuitem]:not(:disabled)';
@@ -72,7 +73,7 @@ function Popup({ label, opener, onClose, children }: PopupProps) {
     const { key } = event;
     if (key === 'Escape' || key === 'Tab') onClose();
     const items = [...(menu.current?.querySelectorAll<HTMLElement>(ITEM) ?? [])];
-    const next = findNextItem(items, key);
+    const next = findNextItem(items, getKeyName(event));
     next?.focus();
     if (next !== undefined || key === 'Escape') event.preventDefault();
   };

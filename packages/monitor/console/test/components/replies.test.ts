@@ -116,7 +116,6 @@ describe('sending', () => {
     [{ key: 'Enter' }, 1],
     [{ key: 'Enter', shiftKey: true }, 0],
     [{ key: 'Enter', repeat: true }, 0],
-    [{ key: 'Enter', isComposing: true }, 0],
     [{ key: 'c', ctrlKey: true }, 0],
     [{ key: 'Escape' }, 0],
   ] as const)('the key %j sends %i replies', async ([key, count], { monitor }) => {
