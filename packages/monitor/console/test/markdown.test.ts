@@ -58,3 +58,13 @@ it('a link to a local file shows only its name, except on a card', () => {
     'cart.ts (/shop/cart.ts:12)',
   );
 });
+
+it.for([
+  ['cart.ts:12', 'src/cart.ts#L12-L20', false],
+  ['отчёт.md', '../docs/отчёт.md:3', false],
+  ['the notes', 'docs/pay.md', true],
+  ['shop.example', 'https://evil.example/shop.example', true],
+  ['shop.example', '//evil.example/shop.example', true],
+] as const)('the link [%s](%s) shows its target: %s', ([label, target, isShown]) => {
+  expect(render(`[${label}](${target})`).includes(`${label} (`)).toBe(isShown);
+});
