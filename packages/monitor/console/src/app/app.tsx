@@ -10,7 +10,7 @@ import { Interrupted } from '../launch/entry.js';
 import { currentUrl, IS_DEMO } from '../lib/route.js';
 import { Banners } from '../shell/banners.js';
 import { overlay, showOverlay } from '../shell/overlays.js';
-import { announcement } from '../ui/announce.js';
+import { Announcements } from '../ui/announce.js';
 import { lazy } from '../ui/lazy.js';
 import { Boundary } from '../ui/states.js';
 import { Now } from '../views/now/now.js';
@@ -60,9 +60,7 @@ export function App() {
         </Boundary>
       </main>
       {Overlay && <Overlay onClose={() => showOverlay(undefined)} />}
-      <p class="sr-only" role="log" aria-label="Announcements">
-        {announcement}
-      </p>
+      <Announcements />
     </div>
   );
 }

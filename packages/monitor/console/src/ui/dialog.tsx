@@ -4,6 +4,7 @@ import type { ComponentChildren, TargetedMouseEvent } from 'preact';
 import { useLayoutEffect, useRef } from 'preact/hooks';
 
 import { classes } from '../lib/utils.js';
+import { Announcements } from './announce.js';
 import { Button } from './button.js';
 import * as icons from './icons.js';
 
@@ -60,6 +61,8 @@ export function Modal({ label, class: className, onClose, children }: ModalProps
       }}
     >
       {children}
+      {/* A modal hides the rest of the page from screen readers. */}
+      <Announcements />
     </dialog>
   );
 }

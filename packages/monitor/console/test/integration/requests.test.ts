@@ -120,6 +120,24 @@ it('a new request is announced, takes no focus, and leaves room for the same wor
   await expect.poll(log, { timeout: 10_000 }).toBe('');
 });
 
+it('every request is announced, even in the same words or behind a dialog', async ({
+  monitor,
+  page,
+}) => {
+  // Stops announcements from expiring.
+  await page.evaluate(`{
+    const start = setTimeout;
+    setTimeout = (run, ms) => (ms === 3000 ? 0 : start(run, ms));
+  }`);
+  await page.keyboard.press('?');
+  const log = role(page.getByRole('dialog'), 'log', 'Announcements');
+  const request = { kind: 'permission', prompt: 'make' };
+  for (const count of [1, 2, 3]) {
+    await monitor.send('first', 'attention.requested', request, { subject: 'Bash' });
+    await expect.poll(() => log.getByText('wants to run a command').count()).toBe(count);
+  }
+});
+
 it('a double click answers one request, its card keeps its size, and the keyboard alone answers the next one', async ({
   monitor,
   page,
