@@ -1,4 +1,5 @@
 // A week of sample sessions from several agents, for screenshots and manual testing.
+import { digest } from '@aepkit/envelope';
 
 const MODELS = {
   'claude-code': 'claude-opus-4-5',
@@ -61,7 +62,7 @@ function startSession({ events, now }, agent, id, folder, minutes, branch = 'mai
       const tool = { name };
       const cause = add(
         'tool.requested',
-        { tool, args_redacted: input, args_digest: JSON.stringify(input) },
+        { tool, args_redacted: input, args_digest: digest(input) },
         { subject: name },
       );
       if (seconds === undefined) return script;

@@ -1,3 +1,4 @@
+import { digest } from '@aepkit/envelope';
 import { StreamValidator } from '@aepkit/taxonomy';
 import { expect, it } from 'vitest';
 
@@ -17,4 +18,12 @@ it.for<[string, (script: Script) => void]>([
     return [...before, ...script.takeDue(Infinity)].flatMap((event) => validator.push(event));
   });
   expect(issues).toEqual([]);
+});
+
+it('the demo’s digests are those of its inputs', () => {
+  const calls = createTodaysSessions()
+    .flatMap((script) => script.takeDue(Infinity))
+    .filter(({ type }) => type === 'tool.requested');
+  expect(calls.length).toBeGreaterThan(0);
+  for (const { data } of calls) expect(data?.args_digest).toBe(digest(data?.args_redacted ?? null));
 });

@@ -105,7 +105,8 @@ it(
     await page.keyboard.press('Control+k');
     await page.getByRole('combobox').fill('off by a cent');
     await role(page, 'option', /Fix cart totals/).click();
-    await page.getByText('git add -A').first().waitFor();
+    await button(page, /^git add -A/).click();
+    expect(await role(page, 'region', 'Output').locator('pre').innerText()).toMatch(/^\[.+\] \w/);
     // This is the address that a new tab would open.
     expect(await link(page, /^Changes/).getAttribute('href')).toMatch(/^#\/s\/\d+\?tab=changes/);
     await link(page, /^Changes/).click();

@@ -5,8 +5,8 @@ export function read(...files: readonly string[]): Call[] {
   return files.map((file) => ({ tool: 'Read', input: { file_path: file }, seconds: 0.2 }));
 }
 
-export function grep(pattern: string): Call {
-  return { tool: 'Grep', input: { pattern }, seconds: 0.3 };
+export function grep(pattern: string, ...filenames: readonly string[]): Call {
+  return { tool: 'Grep', input: { pattern }, seconds: 0.3, result: { filenames: [...filenames] } };
 }
 
 export function run(command: string, seconds: number, stdout = ''): Call {

@@ -66,7 +66,7 @@ function createSession(
   const failedCalls: Call[] = index % 7 === 5 ? [] : [failing(command, seconds / 3, error)];
   const script = new Script({ ...agent, project, branch, title, minutesAgo, tokens })
     .prompt(`${title}.`)
-    .call(grep(before), ...read(file, 'README.md', 'package.json').slice(0, 1 + (index % 3)))
+    .call(grep(before, file), ...read(file, 'README.md', 'package.json').slice(0, 1 + (index % 3)))
     .wait(40 + (index % 5) * 50)
     .call(edit(file, 10 + index, `-${before}`, `+${after}`), ...failedCalls)
     .askAndWait(slowCall, 20 + ((index * 47) % 260))

@@ -38,7 +38,10 @@ function coupons(): Script {
   );
   return script
     .prompt('Add fixed-amount coupons, like €20 off. We only have percentages today.')
-    .call(grep('Coupon'), ...read('src/coupons.ts', 'src/checkout.ts', 'test/coupons.test.ts'))
+    .call(
+      grep('Coupon', 'src/coupons.ts', 'src/checkout.ts'),
+      ...read('src/coupons.ts', 'src/checkout.ts', 'test/coupons.test.ts'),
+    )
     .say('Coupons assume a percentage throughout, so I’ll make `Coupon` a union with a `kind`.')
     .call(tasks(plan, 0))
     .wait(40)
@@ -305,7 +308,7 @@ function offline(): Script {
     const file = `src/screens/${screen}.tsx`;
     const key = screen.toLowerCase();
     script
-      .call(tasks(plan, index), ...read(file, `src/api/${key}.ts`), grep(`use${screen}`))
+      .call(tasks(plan, index), ...read(file, `src/api/${key}.ts`), grep(`use${screen}`, file))
       .say(`${screen} fetches on every visit. I’ll read it from the cache first.`)
       .call(
         edit(
