@@ -18,6 +18,8 @@ import { importSample } from '../browser/support/sample-work.js';
 
 skipUnless(hasChromium, NO_CHROMIUM);
 
+const DAY_MS = 86_400_000;
+
 it('a session names every step, shows the error line of a failure, and ends a turn with its outcome', async ({
   monitor,
   open,
@@ -35,6 +37,67 @@ it('a session names every step, shows the error line of a failure, and ends a tu
     .waitFor();
   await link(conversation, /^4 files/).click();
   await page.getByText('4 files changed in turn 1').waitFor();
+});
+
+it('a session with deep paths that spans two days lists its files and prompts readably', async ({
+  monitor,
+  open,
+  page,
+}) => {
+  const send = (turn: number, daysAgo: number, type: string, data: object) => {
+    const time = new Date(Date.now() - daysAgo * DAY_MS + turn * 1000).toISOString();
+    return monitor.send('long', type, data, { run: `r${turn}`, time });
+  };
+  const file_path = '/shop/packages/storefront/src/checkout/summary/cart.ts';
+  await send(1, 1, 'run.started', { prompt: 'Fix the tax' });
+  // A formatter changes the line in between, so there's no exact total.
+  for (const lines of [
+    ['-7', '+19'],
+    ['-19;', '+20;'],
+  ]) {
+    const tool = { name: 'Edit', call_id: lines[0] };
+    const structuredPatch = [{ oldStart: 1, oldLines: 1, newStart: 1, newLines: 1, lines }];
+    await send(1, 1, 'tool.requested', {
+      tool,
+      args_redacted: { file_path },
+      args_digest: '0fac6a',
+    });
+    await send(1, 1, 'tool.completed', {
+      tool,
+      result_redacted: { filePath: file_path, structuredPatch },
+    });
+  }
+  await send(2, 1, 'run.started', {
+    trigger: 'agent',
+    prompt: 'Notice from a background task: Built',
+  });
+  await send(3, 1, 'run.started', { prompt: 'Now the cart' });
+  await send(4, 0, 'run.started', { prompt: 'Notice from the bank: pay' });
+  await open(`/s/${await monitor.idOf('long')}`);
+
+  await link(page, 'Changes 1 file').waitFor();
+  const list = (name: string) => role(page, 'list', name).getByRole('link').allInnerTexts();
+  expect(await list('Files')).toEqual([expect.stringMatching(/^cart\.ts .*storefront/)]);
+  expect(await list('Prompts')).toEqual([
+    expect.stringMatching(/^Fix the tax\s+\w{3} \d+,.* \d\d:\d\d$/),
+    expect.stringMatching(/^Now the cart\s+\d\d:\d\d$/),
+    expect.stringMatching(/^Notice from the bank: pay\s+\w{3} \d+, \d\d:\d\d$/),
+  ]);
+
+  await open('/inspect');
+  const row = button(page, /tool\.requested/).first();
+  expect(await row.innerText()).toContain(file_path);
+  expect(await row.innerText()).not.toContain('0fac6a');
+});
+
+it('at 400% zoom, a conversation still has room to be read', async ({ monitor, open, page }) => {
+  await page.setViewportSize({ width: 320, height: 180 });
+  await open(await importSample(monitor, 'cart'));
+  await role(page, 'region', 'Conversation')
+    .getByText(/^Done in/)
+    .waitFor();
+  const box = await page.locator('main .scroll').first().boundingBox();
+  expect(box?.height).toBeGreaterThan(120);
 });
 
 it('a request is the last item of its conversation, and a button leads back to it', async ({

@@ -137,3 +137,16 @@ export function vendorName(type = ''): VendorName | undefined {
 export function plainType(type: string): string {
   return vendorName(type) ?? type;
 }
+
+/** What adapters give as the prompt of a turn that the user didn't start. */
+export const NOTICES = {
+  backgroundTask: 'Notice from a background task',
+  unprompted: 'The agent continued without a prompt',
+} as const;
+
+/** Returns whether a prompt is one of the {@link NOTICES}, with or without a summary. */
+export function isNotice(prompt: string): boolean {
+  return Object.values(NOTICES).some(
+    (notice) => prompt === notice || prompt.startsWith(`${notice}: `),
+  );
+}
