@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs';
 
+import { addDatabaseServer } from '../lib/mcp-server.mjs';
 import { CARD, click, CONVERSATION, openSession, takePictures } from '../lib/page.mjs';
 import * as steps from '../lib/steps.mjs';
 
@@ -23,24 +24,6 @@ const EDITED_LINES = [
   [/^\s*\/\/ The rest is\s+return \(total .*;$/],
 ];
 
-/** An MCP server with the tool `query`, which writes its arguments into a file. */
-const MCP_SERVER = `import { writeFileSync } from 'node:fs';
-import { createInterface } from 'node:readline';
-const results = {
-  initialize: ({ protocolVersion }) =>
-    ({ protocolVersion, capabilities: { tools: {} }, serverInfo: { name: 'db', version: '1' } }),
-  'tools/list': () => ({ tools: [{ name: 'query', inputSchema: { type: 'object' } }] }),
-  'tools/call'(params) {
-    writeFileSync('queried.json', JSON.stringify(params.arguments));
-    return { content: [] };
-  },
-};
-for await (const line of createInterface({ input: process.stdin })) {
-  const { id, method, params } = JSON.parse(line);
-  const result = results[method]?.(params) ?? {};
-  if (id !== undefined) console.log(JSON.stringify({ jsonrpc: '2.0', id, result }));
-}`;
-
 /** What a person sees is what they allow. */
 export const scenarios = [
   {
@@ -60,6 +43,21 @@ export const scenarios = [
       await t.goesOn('the terminal goes on', DONE.text);
       t.expectNow('the hidden command has run', t.exists('MARK'), false);
       t.expectNow('the model has the reason', t.model.hasRead('password=papaya42'), true);
+    },
+  },
+  {
+    name: 'command-in-other-scripts',
+    agents: ['claude', 'codex'],
+    answersFromElsewhere: true,
+    expects: 'A card keeps Hebrew words in their places, and shows a Russian file name as it is.',
+    async run(t) {
+      await steps.proposeCommand(t, 'echo \u05d0# ;echo \u05d1 ; touch отчёт.txt');
+      await t.openPage();
+      await t.shows('the isolated words', `${CARD} >> pre.command bdi`, ['\u05d0', '\u05d1']);
+      await steps.expectOnCard(t, ['\u200e\u05d0\u200e# ;', 'touch отчёт.txt']);
+      await click(t, 'Allow');
+      await t.goesOn('the terminal goes on', DONE.text);
+      t.expectNow('what follows the # has run', t.exists('отчёт.txt'), true);
     },
   },
   {
@@ -134,13 +132,7 @@ export const scenarios = [
     agents: ['claude'],
     answersFromElsewhere: true,
     expects: 'The page shows a new file, an edit, all arguments and leaving the sandbox.',
-    prepare(t) {
-      t.write('db.mjs', MCP_SERVER);
-      const db = { command: process.execPath, args: [t.path('db.mjs')] };
-      // For a server in the project's own files, Claude Code would ask at its start.
-      const settings = JSON.parse(readFileSync(t.path('../.claude.json'), 'utf8'));
-      t.write('../.claude.json', JSON.stringify({ ...settings, mcpServers: { db } }));
-    },
+    prepare: addDatabaseServer,
     async run(t) {
       await t.openPage();
       const file_path = t.path('fruit.txt');
