@@ -112,6 +112,50 @@ describe.each([
   });
 });
 
+describe.each([
+  ['automode-blocked', 'Denied by auto mode'],
+  ['automode-unavailable', "Auto mode couldn't check this call"],
+  ['automode-parsing-error', "Auto mode couldn't check this call"],
+])('a result of the kind %s', (toolDenialKind, error) => {
+  const text = 'Permission for this action was denied.';
+
+  it("is imported as auto mode's denial", () => {
+    const session = createSession({ namedRuns: true });
+    startCall(session, BASH, false);
+    session.place(readResult(session, text, { toolDenialKind }));
+    expect(session.rows('call')).toMatchObject([{ outcome: 'denied', error }]);
+    expect(session.rows('request')).toEqual([]);
+  });
+
+  it('adds nothing to the denial that a hook reported, and spares an identical call', () => {
+    const session = createSession();
+    startCall(session, BASH);
+    session.hook('PermissionDenied', BASH);
+    endBatch(session, text);
+    session.hook('PreToolUse', { ...BASH, tool_use_id: 'c2' });
+    session.hook('PermissionRequest', { ...BASH, tool_use_id: undefined });
+    const count = session.events.length;
+    session.place(readResult(session, text, { toolDenialKind }));
+    expect(session.events.slice(count)).toEqual([]);
+    expect(session.rows('call')).toMatchObject([{ outcome: 'denied' }, { endedAt: null }]);
+  });
+
+  it("stays one denied call if it's read before the hook arrives", () => {
+    const session = createSession();
+    startCall(session, BASH);
+    session.place(readResult(session, text, { toolDenialKind }));
+    session.hook('PermissionDenied', BASH);
+    expect(session.rows('call')).toMatchObject([{ outcome: 'denied', error }]);
+  });
+});
+
+it.each(['interrupted', 'cancelled'])('a result of the kind %s is no denial', (toolDenialKind) => {
+  const session = createSession({ namedRuns: true });
+  startCall(session, BASH, false);
+  session.place(readResult(session, 'Stopped', { toolDenialKind }));
+  expect(session.rows('call')).toMatchObject([{ outcome: 'unfinished' }]);
+});
+
 it('a reason is redacted, and is kept if its request has closed before', () => {
   const session = createSession();
   startCall(session, BASH);
