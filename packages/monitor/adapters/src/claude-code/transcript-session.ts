@@ -187,6 +187,7 @@ export class TranscriptSession {
 
   /** Closes whatever is open, at the next prompt or the end of the file. */
   end(): readonly TranscriptStep[] {
+    this.#calls.dropEarlyResults();
     const heldSteps = [...this.#progressTokens.flush(), ...this.#releasePlan('denied')];
     return [...heldSteps, ...this.#startTurn(), ...this.#endTurn()];
   }

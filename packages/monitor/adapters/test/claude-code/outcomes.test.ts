@@ -156,6 +156,68 @@ it.each(['interrupted', 'cancelled'])('a result of the kind %s is no denial', (t
   expect(session.rows('call')).toMatchObject([{ outcome: 'unfinished' }]);
 });
 
+describe('a result that is written before its call', () => {
+  const prompt = (promptId: string) => ({ type: 'user', promptId, message: { content: promptId } });
+  const call = (id: string) => ({
+    type: 'assistant',
+    requestId: id,
+    message: { content: [{ type: 'tool_use', id, name: 'Bash', input: { command: 'make' } }] },
+  });
+  const result = (id: string, is_error = false) => ({
+    type: 'user',
+    message: { content: [{ type: 'tool_result', tool_use_id: id, is_error, content: 'Done' }] },
+  });
+
+  function importLines(...lines: object[]): Session {
+    const session = createSession({ namedRuns: true });
+    for (const line of lines) session.place(session.read(line));
+    return session;
+  }
+
+  it.each([
+    ['the main agent', {}],
+    ['a subagent', { isSidechain: true, agentId: 'a1' }],
+  ])('ends that call of %s, no earlier than it started', (_, members) => {
+    const lines = [result('c2', true), result('c1'), call('c1'), call('c2')];
+    const session = importLines(
+      ...[prompt('p1'), call('c0'), result('c0')],
+      ...lines.map((line) => ({ ...line, ...members })),
+    );
+    expect(session.rows('call').slice(1)).toMatchObject([
+      { outcome: 'completed', startedAt: START + 60, endedAt: START + 60 },
+      { outcome: 'failed', startedAt: START + 70, endedAt: START + 70 },
+    ]);
+  });
+
+  it('keeps its own time if that is later, and joins the turn that its call opens', () => {
+    const session = importLines(prompt('p1'));
+    session.place(session.read(result('c1'), START + 50));
+    session.place(session.read(call('c1'), START + 20));
+    expect(session.rows('call')).toMatchObject([{ outcome: 'completed', ms: 30, turn: 1 }]);
+  });
+
+  it('ends no other call if its own never comes', () => {
+    const session = importLines(prompt('p1'), result('c1'), call('c2'));
+    expect(session.rows('call')).toMatchObject([{ outcome: 'running' }]);
+  });
+
+  it('is not taken from a copied turn, even if a later call has the same id', () => {
+    const copy = [prompt('p1'), { ...call('c1'), requestSessionId: 'other' }, result('c1', true)];
+    const session = importLines(...copy, prompt('p2'), call('c1'), result('c1'));
+    expect(session.rows('call')).toMatchObject([{ outcome: 'completed' }]);
+  });
+
+  it("is stored once if hooks have reported the call's end", () => {
+    const session = createSession();
+    session.hook('UserPromptSubmit', { prompt: 'p1' });
+    session.hook('PreToolUse', BASH);
+    session.hook('PostToolUse', { ...BASH, tool_response: 'Done' });
+    const steps = [prompt('p1'), result('c1'), call('c1')].flatMap((line) => session.read(line));
+    session.place(steps.filter(({ payload }) => payload.tool_use_id === 'c1'));
+    expect(session.events.filter(({ type }) => type === 'tool.completed')).toHaveLength(1);
+  });
+});
+
 it('a reason is redacted, and is kept if its request has closed before', () => {
   const session = createSession();
   startCall(session, BASH);
