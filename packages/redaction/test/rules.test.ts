@@ -39,3 +39,7 @@ it('finds tokens between all kinds of marks', () => {
     }
   }
 });
+
+it.each(['a', '佐藤'])('removes an address that follows the one of %s without a space', (name) => {
+  expect(redactor.text(`${name}@x.jpと田中@example.jp`)).toMatch(/^(?:\[REDACTED:pii\])+$/);
+});

@@ -25,6 +25,11 @@ it.each([
   ['', 'passphrase:', '="'],
   ['const ', 'token = ', ''],
   ['x token=', '\\"', ''],
+  ['a@x.cn ', '田', ''],
+  ['a@x.cn ', '田a', ''],
+  ['a@x.cn ', '田.', ''],
+  ['a@x.cn ', '田@a.', ''],
+  ['田@', 'a.田.', ''],
 ])('all rules together take linear work for %j and a run of %j', (head, piece, tail) => {
   expect(isLinear(piece, (run) => findEdits(head + run + tail, createPipeline({})))).toBe(true);
 });
