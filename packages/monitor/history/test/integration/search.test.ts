@@ -46,6 +46,21 @@ describe('search', () => {
     expect(await found(store.history, { changed: ['lib'], text: 'cart' })).toEqual([]);
   });
 
+  it('search finds an edited path whether its accents are composed or decomposed', async () => {
+    await using store = await testStore();
+    const paths = ['/shop/caf\u00e9.ts', '/shop/cafe\u0301.ts', '/\u00e9/e\u0301.ts'];
+    await store.history.append(
+      paths.map((file_path, seq) => {
+        const data = { tool: { name: 'Write' }, args: { file_path, content: 'x' } };
+        return at(seq, { id: `e${seq}`, type: 'tool.requested', data });
+      }),
+    );
+    expect(await found(store.history, { changed: ['caf\u00e9.ts'] })).toEqual(['e1', 'e0']);
+    expect(await found(store.history, { changed: ['cafe\u0301.ts'] })).toEqual(['e1', 'e0']);
+    expect(await found(store.history, { changed: ['\u00e9/e\u0301.ts'] })).toEqual(['e2']);
+    expect(await found(store.history, { changed: ['cafe.ts'] })).toEqual([]);
+  });
+
   it('search finds words in any case and order, parts of words, and quoted words that follow each other', async () => {
     await using store = await testStore();
     await store.history.append([

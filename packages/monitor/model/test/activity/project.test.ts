@@ -117,3 +117,9 @@ it('a typed name fits whole folders at the end of a project', () => {
   const fits = (name: string) => isProjectNamed('~/acme/web', name);
   expect(['web', 'Acme/Web', 'eb', 'acme', ''].filter(fits)).toEqual(['web', 'Acme/Web']);
 });
+
+it('a typed name fits a project whether its accents are composed or decomposed', () => {
+  expect(isProjectNamed('~/cafe\u0301', 'Caf\u00e9')).toBe(true);
+  expect(isProjectNamed('~/caf\u00e9', 'cafe\u0301')).toBe(true);
+  expect(isProjectNamed('~/cafe\u0301', 'cafe')).toBe(false);
+});

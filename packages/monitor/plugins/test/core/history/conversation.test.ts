@@ -341,6 +341,13 @@ it('an edit that waited for a person counts as later than one that overtook it',
   expect(files).toMatchObject([{ name: 'slow' }]);
 });
 
+it("a file's diff is found whether its accents are composed or decomposed", async () => {
+  const { sessionId, add } = await startSession('accents');
+  await add(...edit('cafe\u0301', 1, '-1', '+2'), ...edit('cafe', 1, '-1', '+2'));
+  const { files } = await api.call(FILES, { sessionId, path: 'caf\u00e9' });
+  expect(files).toMatchObject([{ name: 'cafe\u0301' }]);
+});
+
 it("edits that can't be combined come in order, until a transcript has their diffs", async () => {
   const { sessionId, add } = await startSession('late');
   await add(

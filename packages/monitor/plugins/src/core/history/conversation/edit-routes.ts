@@ -54,7 +54,8 @@ export function createChangesReader(history: HistoryReader): ChangesReader {
       .slice(start, countUpTo(allEdits, until))
       .filter((edit) => (turn ?? edit.turn) === edit.turn);
     const matchesPath = ({ file }: NetFile) =>
-      path === undefined || [file.path, file.name].includes(path);
+      path === undefined ||
+      [file.path, file.name].some((each) => each?.normalize() === path.normalize());
 
     const calls = [...rows.calls.values()].filter((call) => (turn ?? call.turn) === call.turn);
     const netFiles = await combineFiles(
