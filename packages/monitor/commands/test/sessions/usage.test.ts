@@ -56,6 +56,14 @@ it.each([
   expect(line?.split('  ')[0]).toBe(name);
 });
 
+it('usage keeps a cost that fills its column apart from the number of calls', () => {
+  const cost = { ...sums.cost, usd: 1240.43, estimatedUsd: 1240.43, guessedUsd: 1240.43 };
+  const period = { since: 0, until: 1, zone: 'UTC', unpriced: [], guessed: [] };
+  const total = { ...sums, cost };
+  const [, line] = usageLines({ ...period, by: 'agent', total, groups: 0, rows: [] });
+  expect(line).toMatch(/ 1,410 ~\$1,240\.43/);
+});
+
 it('usage marks the cost of a new model as a guess, and names its stand-in', async () => {
   await using home = await tempDir();
   const aep = aepIn(home.path);
