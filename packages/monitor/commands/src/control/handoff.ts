@@ -56,7 +56,7 @@ export async function handOff(
   }
   const endNotice = canEnd
     ? `Session ${sessionId} ends once ${title} has started.`
-    : `aepkit can't end session ${sessionId}. Quit it yourself, or it could overwrite ${title}'s work.`;
+    : `aepkit can't end session ${sessionId}. Quit it if it's still running, or it could overwrite ${title}'s work.`;
   const notes = [
     oneLine(`${title} starts in ${folder}.`),
     ...(state === 'ended' ? [] : [endNotice]),
