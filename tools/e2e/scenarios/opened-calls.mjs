@@ -1,7 +1,8 @@
 import { addDatabaseServer } from '../lib/mcp-server.mjs';
-import { CONVERSATION, takePictures } from '../lib/page.mjs';
+import { CONVERSATION, follow, takePictures } from '../lib/page.mjs';
 
 const DONE = { text: 'That was all.' };
+const MCP_DIALOG = /Do you want to proceed|Allow the db MCP server/;
 const CHECK = String.raw`printf '\033[32mone\033[0m\n"two"\n'`;
 const QUERY = { sql: "SELECT *\nFROM orders WHERE note ~ '\\d'" };
 
@@ -10,15 +11,16 @@ async function playCalls(t) {
   const query = isCodex ? { namespace: 'mcp__db', name: 'query' } : { name: 'mcp__db__query' };
   const calls = [t.agent.run('sh check.sh'), t.agent.run('sh fail.sh'), { ...query, input: QUERY }];
   await t.say('Check the shop', [...calls.map((call) => ({ calls: [call] })), DONE]);
-  await t.dialog(/Do you want to proceed|Allow the db MCP server/);
-  await t.terminal.keys('Enter');
+  await t.dialog(MCP_DIALOG);
+  await t.choose('Enter', MCP_DIALOG);
   await t.idle(DONE.text);
 }
 
 async function readCalls(t) {
   await t.agree('at the end', { calls: ['completed', 'failed', 'completed'] });
   await t.openPage();
-  await t.page.goto(`${t.aep.url}/s/1`);
+  await follow(t, 'Sessions');
+  await follow(t, /Check the shop|Some work/);
   for (const name of [/check\.sh/, /fail\.sh/, /db: query/]) {
     await t.page.locator(CONVERSATION).getByRole('button', { name }).press('Enter');
   }
@@ -30,9 +32,11 @@ async function readCalls(t) {
     "sql:\n  SELECT *\n  FROM orders WHERE note ~ '\\d'",
     'id: 7\nnote:\n  Ring "twice"\n  Thanks',
   ]);
-  await t.shows('the exit code', '.call-details h3 >> text=Error', [/exit code 3/]);
   await takePictures(t.page, `opened-calls-${t.agent.name}`, ['wide']);
 }
+
+const expectExitCode = (t) =>
+  t.shows('the exit code', '.call-details h3 >> text=exit code', [/exit code 3\b/]);
 
 const common = {
   agents: ['claude', 'codex'],
@@ -52,6 +56,8 @@ export const scenarios = [
     async run(t) {
       await playCalls(t);
       await readCalls(t);
+      // Codex's hooks don't report it.
+      if (t.agent.aepName !== 'codex') await expectExitCode(t);
     },
   },
   {
@@ -63,6 +69,7 @@ export const scenarios = [
       await playCalls(t);
       await t.aep.run('history', 'import', '--from', t.agent.aepName);
       await readCalls(t);
+      await expectExitCode(t);
     },
   },
 ];

@@ -65,7 +65,7 @@ it('an imported command of Codex opens without its header, but with its exit cod
   await monitor.api.call('POST /api/import', { body: {} });
   await open(`/s/${await monitor.idOf('c0000000')}`);
   await expectCall(page, /^ls shoes/, /^Command\nls shoes\nOutput\nred$/);
-  await expectCall(page, /^cat hats/, /code 1\n[^]*no hats$/);
+  await expectCall(page, /^cat hats/, /\nOutput, exit code 1\n(?:Output:\n)?no hats$/);
 });
 
 it('an opened call shows all its input, the output beside a diff, and no marker for a file', async ({
