@@ -49,7 +49,7 @@ export function Text({ text }: { text: string }) {
   return renderMatches(visible(text), LONG_WORD, { match, between: (part) => part });
 }
 
-/** Like {@link Text}, but keeps Hebrew and Arabic words in the order in which a shell reads them. */
+/** Like {@link Text}, but keeps right-to-left words in the order in which a shell reads them. */
 export function CodeText({ text }: { text: string }) {
   const parts = splitAtRightToLeftWords(text).map(plainText);
   return <>{parts.map((part, index) => (index % 2 === 1 ? <bdi>{part}</bdi> : part))}</>;

@@ -1,10 +1,11 @@
 // @vitest-environment happy-dom
 import type { Reply, ReplyObstacle, ReplyState } from '@aepkit/model/api';
 import { fireEvent, screen } from '@testing-library/dom';
-import { describe, expect, vi } from 'vitest';
+import { describe, expect, onTestFinished, vi } from 'vitest';
 
 import { now } from '../../src/data/live.js';
 import { ReplyBox } from '../../src/reply/reply-box.js';
+import { listenForKeys } from '../../src/ui/keys.js';
 import { RowActions } from '../../src/views/now/row-actions.js';
 import { buildSession } from './support/builders.js';
 import {
@@ -123,6 +124,21 @@ describe('sending', () => {
     await type(LABEL, 'Ship it');
     fireEvent.keyDown(screen.getByRole('textbox'), key);
     expect(monitor.writes).toHaveLength(count);
+  });
+
+  it('the Enter that picks a word in an input method sends nothing', async ({ monitor }) => {
+    const listen = vi.spyOn(globalThis, 'addEventListener');
+    listenForKeys({});
+    const added = [...listen.mock.calls];
+    onTestFinished(() => added.forEach((args) => removeEventListener(...args)));
+    await show(ReplyBox, { session: idleSession() });
+    await type(LABEL, '日本語');
+    // As Chromium and Safari report it, and then an ordinary one.
+    for (const key of [{ isComposing: true }, { keyCode: 229 }, {}]) {
+      expect(monitor.writes).toEqual([]);
+      fireEvent.keyDown(screen.getByRole('textbox'), { key: 'Enter', ...key });
+    }
+    expect(monitor.writes).toHaveLength(1);
   });
 
   it('a blank reply is not sent', async ({ monitor }) => {

@@ -22,6 +22,7 @@ it.each([
   ['a label with a rare letter', 'ф\u0455.org', '\\u0444\\u0455.org'],
   ['a label of two alphabets', '\u0430\u05d0.org', '\\u0430\\u05d0.org'],
   ['a label whose ы passes for bl', 'ы\u0435.org', '\\u044b\\u0435.org'],
+  ['a label whose Λ passes for A', 'Λ\u0399.com', '\\u039b\\u0399.com'],
 ])('%s is shown as its code', (_name, text, marked) => {
   expect(toMarkedString(text)).toBe(marked);
 });
@@ -36,7 +37,7 @@ it.each(['echo "Привет, мир"\n\tls', 'Größe café', 'npmで実行', '
 it.each([
   'отчёт.txt',
   'мой_отчёт-2.tar.gz'.normalize('NFD'),
-  'Λίστα.md',
+  'έξοδα.md',
   'חשבונית.pdf',
   'گزارش.txt',
   'रिपोर्ट.txt',

@@ -11,11 +11,13 @@ it.for([
   [`cp ${ALEF}${BET} ${SEEN}\u200c${SEEN}`, `cp |${ALEF}${BET}| |${SEEN}\u200c${SEEN}|`],
   [`ls ${THREE}>${ADLAM}`, `ls |${THREE}|>|${ADLAM}|`],
   [`${ALEF} > *`, `|${ALEF}| > *`],
+  [`. ${ALEF} ${BET}`, `. |${ALEF}| |${BET}|`],
+  ['echo \ufefd# ;\ufefe', 'echo |\ufefd|# ;|\ufefe|'],
 ] as const)('each right-to-left word of a command is kept in its place %#', ([command, shown]) => {
   expect(show(command)).toBe(shown);
 });
 
-it.for(['rm отчёт.txt 订单', 'לאשר החזר של 50 ₪?', 'هل توافق على الدفع، يا علي؟'])(
+it.for(['rm отчёт.txt 订单', 'לאשר החזר של 49.90 ₪? תודה...', 'هل توافق على الدفع، يا علي؟'])(
   'other scripts and plain sentences get no marks: %s',
   (text) => {
     expect(show(text)).toBe(text);
