@@ -44,8 +44,8 @@ it('a recorded command of Claude Code opens to what the terminal showed', async 
     new URL('claude-code/sessions.jsonl', RECORDINGS),
   )) {
     // The monitor would hold this one for an answer.
-    if (hook !== 'PermissionRequest')
-      await monitor.postHook('claude-code', JSON.stringify(payload));
+    if (hook === 'PermissionRequest') continue;
+    await monitor.postHook('claude-code', JSON.stringify(payload));
   }
   await open(`/s/${await monitor.idOf('00000001')}`);
   await expectCall(page, /^echo hello/, /^Command\necho hello\nOutput\nhello$/);
@@ -81,6 +81,6 @@ it('an opened call shows all its input, the output beside a diff, and no marker 
   await open(await use(monitor, 'mcp__ssh__run', input, [{ type: 'text', text: '"a.b"' }]));
 
   await expectCall(page, /^sh fix/, /tax\.js[^]*19\nCommand\nsh fix\.sh\nOutput\n2 warnings$/);
-  await expectCall(page, /^Read/, /\nThe output of this call wasn’t saved\.$/);
+  await expectCall(page, /^Read/, /\nThe output of this call wasn’t saved\. Copies of files/);
   await expectCall(page, /^ssh: run/, /^Input\ncommand: grep a\\\.b\nhost: live\nOutput\n"a\.b"$/);
 });

@@ -78,11 +78,11 @@ it('a conversation runs from right to left where its language does, but its comm
     tool,
     args_redacted: { command: `cp ${ALEF} ${BET}` },
   });
-  const summary = `${sentence}\n\n- ${sentence}\n\nمن می\u200cخواهم 👩\u200d💻`;
+  const summary = `${sentence}\n\n- English\n- ${sentence}\n\nمن می\u200cخواهم 👩\u200d💻`;
   await monitor.send('rtl', 'run.finished', { summary });
   await open(`/s/${await monitor.idOf('rtl')}`);
 
-  for (const selector of ['.prompt h2', '.prose p', '.prose li']) {
+  for (const selector of ['.prompt h2', '.prose p', '.prose li:last-child']) {
     await expectOrder(page.locator(selector).first(), 'Vue', 'ואז', 'React', 'קודם');
   }
   expect(await page.locator('.prose').innerText()).not.toContain('\\u200');

@@ -76,6 +76,7 @@ it('a session with deep paths that spans two days lists its files and prompts re
   await open(`/s/${await monitor.idOf('long')}`);
 
   await link(page, 'Changes 1 file').waitFor();
+  await button(page, /^Edited cart\.ts/).waitFor();
   const list = (name: string) => role(page, 'list', name).getByRole('link').allInnerTexts();
   expect(await list('Files')).toEqual([expect.stringMatching(/^cart\.ts .*storefront/)]);
   expect(await list('Prompts')).toEqual([

@@ -96,7 +96,7 @@ function Hits({ session: { sessionId }, hits, count, isCapped }: SearchResult) {
       {hits.map(({ event, place, tool, text, matches }) => {
         const isEdit =
           (place === 'path' || place === 'output') && findToolAction(tool ?? '') === 'edit';
-        const Text = CODE_PLACES.includes(place) ? 'code' : 'span';
+        const Text = CODE_PLACES.includes(place) ? 'code' : 'bdi';
         return (
           <a
             key={`${event} ${place}`}
