@@ -56,7 +56,8 @@ export async function writeOwnerToken(file: string, owner: OwnerToken): Promise<
       throw new Error('an unrelated file already has this name. Move it, or choose another path');
     }
   }
-  await replaceFile(file, `${JSON.stringify(owner)}\n`);
+  // The token dies with its endpoint, so it needn't survive a power failure.
+  await replaceFile(file, `${JSON.stringify(owner)}\n`, { sync: false });
 }
 
 /**

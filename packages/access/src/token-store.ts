@@ -1,10 +1,17 @@
 // Reads and edits a token file on disk.
 import { randomBytes } from 'node:crypto';
 import { rm, writeFile } from 'node:fs/promises';
+import { dirname } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 
 import { CodedError, errorMessage } from '@aepkit/utils';
-import { errorCode, readSecretFile, replaceFile, resolveLinks } from '@aepkit/utils/files';
+import {
+  errorCode,
+  readSecretFile,
+  replaceFile,
+  resolveLinks,
+  syncFolder,
+} from '@aepkit/utils/files';
 
 import { NO_TOKENS_LINE, parseTokenFile, tokenLine } from './token-file.js';
 import type { TokenEntry } from './tokens.js';
@@ -150,10 +157,12 @@ async function changeTokenFile(
   try {
     const text = change(await readTokenFile(file));
     const entries = parseTokenFile(text);
-    await replaceFile(file, text, { sync: true });
+    await replaceFile(file, text);
     return entries.length;
   } finally {
     await rm(lock, { force: true });
+    // A lock that came back after a power failure would block the next revocation.
+    await syncFolder(dirname(file));
   }
 }
 

@@ -1,7 +1,7 @@
 import { readFile, symlink, writeFile } from 'node:fs/promises';
 
 import { tempDir } from '@aepkit/testkit';
-import { needs } from '@aepkit/testkit/system';
+import { needs, watchFlushes } from '@aepkit/testkit/system';
 import { expect, it } from 'vitest';
 
 import { addToken, createToken, listTokens, removeToken, rotateToken } from '../src/token-store.js';
@@ -33,6 +33,14 @@ it('a token is added to and removed from the target of a link', async () => {
 
   await symlink('loop', dir.file('loop'));
   await expect(removeToken(dir.file('loop'), 'a')).rejects.toMatchObject({ code: 'unusable-file' });
+});
+
+it('a power failure right after a revocation brings back neither the token nor the lock', async () => {
+  await using dir = await tempDir();
+  const survivors = await watchFlushes(dir.path);
+  for (const name of ['leaked', 'other']) await addToken(dir.file('tokens'), entry(name));
+  await removeToken(dir.file('tokens'), 'leaked');
+  expect(survivors()).toEqual({ tokens: expect.stringMatching(/^other emit \S+\n$/) });
 });
 
 it('a name is added once, and removed once', async () => {

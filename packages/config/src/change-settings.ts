@@ -111,7 +111,6 @@ async function replaceText(
   makeFolder(dirname(target), 0o755);
   await replaceFile(target, after, {
     mode: stats === undefined || hasSecret ? 0o600 : stats.mode & 0o777,
-    sync: true,
     async check() {
       if ((await readText(name)) === before) return;
       throw new Error('another program changed it in the meantime. Try again');

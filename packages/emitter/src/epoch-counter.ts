@@ -60,7 +60,7 @@ async function readCounter(folder: string): Promise<number> {
 async function createCounter(folder: string): Promise<void> {
   const tempFolder = await mkdtemp(`${folder}.new-`);
   try {
-    await replaceFile(join(tempFolder, 'epoch.0'), '', { sync: true });
+    await replaceFile(join(tempFolder, 'epoch.0'), '');
     await rename(tempFolder, folder);
     await syncFolder(dirname(folder));
   } catch (error) {

@@ -122,7 +122,7 @@ async function loadSession(
   const text = (await orMissing(readFile(file, 'utf8'))) ?? '';
   const memory = parseJournal(text, session);
   const compactedText = serializeJournal(session, memory ?? { source });
-  if (compactedText !== text) await replaceFile(file, compactedText, { sync: true });
+  if (compactedText !== text) await replaceFile(file, compactedText);
   return memory;
 }
 

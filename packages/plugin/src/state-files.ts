@@ -111,13 +111,13 @@ export async function writeState<T>(
   const file = stateFile(data, name);
   if (value === undefined) {
     await rm(file, { force: true, recursive: true });
+    await orMissing(syncFolder(dirname(file)));
   } else {
     const content = Buffer.from(`${JSON.stringify(value)}\n`);
     if (content.length > MAX_BYTES) throw new RangeError(`the state ${name} is over 64 MiB`);
     makeFolder(dirname(file));
-    await replaceFile(file, content, { sync: true });
+    await replaceFile(file, content);
   }
-  await orMissing(syncFolder(dirname(file)));
 }
 
 /** Returns the names of all stored states, and deletes temporary files left by a crash. */

@@ -1,4 +1,4 @@
-import { replaceFile, syncFolder } from '@aepkit/utils/files';
+import { replaceFile } from '@aepkit/utils/files';
 
 import { SpoolError, toSpoolError } from './errors.js';
 import {
@@ -128,11 +128,10 @@ class AppendOperation {
     });
     await this.#allocate(diskBytes(content.length));
 
-    const { path, fsync } = this.#folder.options;
+    const { fsync } = this.#folder.options;
     await writeWithReserve(this.#folder, content.length, () =>
       replaceFile(this.#folder.pathOf(name), content, { sync: fsync }),
     );
-    if (fsync) await syncFolder(path);
   }
 
   #availableBytes(expendable: boolean): number {

@@ -19,6 +19,8 @@ import { isInstance } from './realms.js';
 
 /** The errors that Windows returns for renaming or replacing an open file. */
 const IN_USE_CODES = ['EPERM', 'EACCES', 'EBUSY'];
+/** Windows cannot open folders, and some file systems cannot flush them. */
+const NO_FOLDER_SYNC_CODES = ['EISDIR', 'EPERM', 'EACCES', 'EINVAL', 'EBADF', 'ENOTSUP'];
 const RENAME_ATTEMPTS = 40;
 const RENAME_RETRY_MS = 50;
 /** The most links in a row that Linux follows. */
@@ -140,9 +142,10 @@ interface ReplaceFileOptions {
    */
   readonly mode?: number;
   /**
-   * Waits until the content is on disk, so that it survives a power cut.
+   * Waits until both the content and its name are on disk. Without that, a power failure can leave
+   * the old content, or an empty file.
    *
-   * @defaultValue false
+   * @defaultValue true
    */
   readonly sync?: boolean;
   /** Called just before the file is replaced. If it rejects, the file is left untouched. */
@@ -159,7 +162,7 @@ interface ReplaceFileOptions {
 export async function replaceFile(
   path: string,
   content: string | Uint8Array,
-  { mode = 0o600, sync = false, check }: ReplaceFileOptions = {},
+  { mode = 0o600, sync = true, check }: ReplaceFileOptions = {},
 ): Promise<void> {
   // `Math.random` is enough: the name is not a secret, and `wx` fails if the file exists.
   const tempPath = `${path}.${String(process.pid)}-${Math.random().toString(36).slice(2)}.tmp`;
@@ -178,6 +181,7 @@ export async function replaceFile(
     await rm(tempPath, { force: true }).catch(() => undefined);
     throw error;
   }
+  if (sync) await syncFolder(dirname(path));
 }
 
 /**
@@ -263,14 +267,20 @@ async function readGuardedFile(
   }
 }
 
+/** Flushes a file's content to disk. File system errors are passed on. */
+export async function syncFile(path: string): Promise<void> {
+  // Windows only flushes a file that's open for writing. Elsewhere, it may be read-only.
+  const file = await open(path, process.platform === 'win32' ? 'r+' : 'r');
+  await file.sync().finally(() => file.close());
+}
+
 /** Flushes a folder's entries to disk, or does nothing where that isn't supported. */
 export async function syncFolder(path: string): Promise<void> {
   try {
     const folder = await open(path, 'r');
     await folder.sync().finally(() => folder.close());
   } catch (error) {
-    // Windows cannot open folders, and some file systems cannot flush them.
-    if (!['EISDIR', 'EPERM', 'EACCES', 'EINVAL'].includes(errorCode(error) ?? '')) throw error;
+    if (!NO_FOLDER_SYNC_CODES.includes(errorCode(error) ?? '')) throw error;
   }
 }
 

@@ -1,5 +1,16 @@
 import { execFileSync, spawnSync } from 'node:child_process';
-import { chmod, chown, mkdir, readdir, readFile, stat, symlink, writeFile } from 'node:fs/promises';
+import {
+  chmod,
+  chown,
+  type FileHandle,
+  mkdir,
+  open,
+  readdir,
+  readFile,
+  stat,
+  symlink,
+  writeFile,
+} from 'node:fs/promises';
 
 import { describe, expect, it, vi } from 'vitest';
 
@@ -60,7 +71,7 @@ describe('replaceFile', () => {
     skip(isWindows, 'needs POSIX file modes and links');
     await using dir = await tempDir();
     await writeFile(dir.file('x'), 'old', { mode: 0o644 });
-    await replaceFile(dir.file('x'), 'new', { sync: true });
+    await replaceFile(dir.file('x'), 'new');
     expect([await readFile(dir.file('x'), 'utf8'), await modeOf(dir.file('x'))]).toEqual([
       'new',
       0o600,
@@ -85,6 +96,37 @@ describe('replaceFile', () => {
       await readFile(dir.file('link'), 'utf8'),
       await readFile(dir.file('target'), 'utf8'),
     ]).toEqual(['new', 'old']);
+  });
+
+  /** Lists what is flushed, and fails for folders with `folderCode`. */
+  async function replaceAndList(options: { sync?: boolean }, folderCode?: string) {
+    await using dir = await tempDir();
+    await using handle = await open(import.meta.filename);
+    const flushed: string[] = [];
+    using sync = vi.spyOn(Object.getPrototypeOf(handle) as FileHandle, 'sync');
+    sync.mockImplementation(async function (this: FileHandle) {
+      const isFile = (await this.stat()).isFile();
+      if (!isFile && folderCode) throw Object.assign(new Error('no'), { code: folderCode });
+      flushed.push(isFile ? 'content' : `folder with ${(await readdir(dir.path)).join()}`);
+    });
+    await replaceFile(dir.file('x'), 'new', options);
+    return flushed;
+  }
+
+  it('replaceFile flushes the content and then its name, unless told not to', async ({ skip }) => {
+    skip(isWindows, 'Windows cannot flush a folder');
+    expect(await replaceAndList({})).toEqual(['content', 'folder with x']);
+    expect(await replaceAndList({ sync: false })).toEqual([]);
+  });
+
+  it("replaceFile fails with the disk, but not if it just can't flush folders", async ({
+    skip,
+  }) => {
+    skip(isWindows, 'Windows cannot flush a folder');
+    await expect(replaceAndList({}, 'EIO')).rejects.toMatchObject({ code: 'EIO' });
+    for (const code of ['EINVAL', 'ENOTSUP']) {
+      expect(await replaceAndList({}, code)).toEqual(['content']);
+    }
   });
 
   it('replaceFile keeps the old content if the check rejects', async () => {

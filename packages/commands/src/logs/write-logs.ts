@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import { existsSync } from 'node:fs';
-import { lstat, open, opendir, readdir, realpath, rename, rm } from 'node:fs/promises';
+import { lstat, opendir, readdir, realpath, rename, rm } from 'node:fs/promises';
 import { basename, dirname, join, resolve, sep } from 'node:path';
 import { Readable } from 'node:stream';
 
@@ -8,7 +8,7 @@ import { LOG_EXTENSION } from '@aepkit/binding-jsonl/internal';
 import { JsonlLog } from '@aepkit/binding-jsonl/writer';
 import type { WireEvent } from '@aepkit/envelope';
 import { trustBatch } from '@aepkit/envelope/internal';
-import { makeFolder, syncFolder } from '@aepkit/utils/files';
+import { makeFolder, syncFile, syncFolder } from '@aepkit/utils/files';
 
 import { JsonlLogsError } from './errors.js';
 
@@ -107,14 +107,12 @@ async function assertReplaceable(path: string, replace: boolean): Promise<void> 
 async function syncTree(root: string): Promise<number> {
   let files = 0;
   for (const agent of await readdir(root)) {
-    const syncFile = async ({ name }: { readonly name: string }): Promise<void> => {
-      // Windows flushes only files that are open for writing.
-      const file = await open(join(root, agent, name), 'r+');
-      await file.sync().finally(() => file.close());
+    const syncLog = async ({ name }: { readonly name: string }): Promise<void> => {
+      await syncFile(join(root, agent, name));
       files += 1;
     };
     const logs = Readable.from(await opendir(join(root, agent)));
-    await logs.forEach(syncFile, { concurrency: MAX_PARALLEL_SYNCS });
+    await logs.forEach(syncLog, { concurrency: MAX_PARALLEL_SYNCS });
     await syncFolder(join(root, agent));
   }
   await syncFolder(root);

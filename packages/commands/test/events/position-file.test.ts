@@ -1,10 +1,15 @@
-import { mkdir, readdir, stat, symlink, writeFile } from 'node:fs/promises';
+import { mkdir, readdir, readFile, stat, symlink, writeFile } from 'node:fs/promises';
 
 import { tempDir } from '@aepkit/testkit';
-import { needs } from '@aepkit/testkit/system';
+import { needs, watchFlushes } from '@aepkit/testkit/system';
 import { expect, it } from 'vitest';
 
-import { createLogStore, openSessionStore } from '../../src/events/position-file.js';
+import {
+  createLogStore,
+  openCursorStore,
+  openSessionStore,
+  type PositionFile,
+} from '../../src/events/position-file.js';
 
 const position = { source: 'aep://h/agent/a/session/s', session: 's', epoch: 0, seq: 3 };
 
@@ -21,6 +26,17 @@ it('a position file keeps the latest position of each session of each source acr
   ]);
   expect((await stat(path)).mode & 0o777).toBe(0o600);
   expect(await readdir(dir.file('deep'))).toEqual(['positions.json']);
+});
+
+it.each<[string, (file: PositionFile) => Promise<void>]>([
+  ['a stream', async (file) => (await openSessionStore(file)).save([position])],
+  ['a subscription', async (file) => (await openCursorStore(file)).save('c')],
+  ['logs', (file) => createLogStore(file).save({})],
+])('the saved position in %s survives a power failure', async (_, save) => {
+  await using dir = await tempDir();
+  const survivors = await watchFlushes(dir.path);
+  await save({ path: dir.file('state'), isResumed: false });
+  expect(survivors()).toEqual({ state: await readFile(dir.file('state'), 'utf8') });
 });
 
 it('positions are saved in the target of a link', async () => {

@@ -34,7 +34,7 @@ export async function writeHookFolder(folder: string, program: string): Promise<
     // A user who could write here could replace the launcher, and so read hook calls.
     await chmod(folder, 0o700);
     if (process.platform !== 'win32') await assertNotShared(folder);
-    await replaceFile(join(folder, PROGRAM_NAME), await readFile(program), { sync: true });
+    await replaceFile(join(folder, PROGRAM_NAME), await readFile(program));
     await linkNode(join(folder, 'node'));
     for (const name of (await orMissing(readdir(PLUGINS))) ?? []) {
       await replaceFile(join(folder, name), await readFile(new URL(name, PLUGINS)));
@@ -56,7 +56,7 @@ async function writeScript(folder: string, name: string): Promise<void> {
   const script = await readFile(new URL(`../dist/scripts/${name}.sh`, import.meta.url), 'utf8');
   // On Windows, the scripts run in Git Bash, which has its programs in /usr/bin.
   const path = process.platform === 'win32' ? '/usr/bin' : `${cleanPath()}:/usr/bin:/bin`;
-  await replaceFile(join(folder, name), `aep_path=${quoteWord(path)}\n${script}`, { sync: true });
+  await replaceFile(join(folder, name), `aep_path=${quoteWord(path)}\n${script}`);
 }
 
 /**

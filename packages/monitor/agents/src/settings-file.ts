@@ -4,7 +4,7 @@ import { access, chown, readFile, rm, stat } from 'node:fs/promises';
 import { dirname } from 'node:path';
 
 import { errorMessage } from '@aepkit/utils';
-import { errorCode, makeFolder, replaceFile, resolveLinks } from '@aepkit/utils/files';
+import { errorCode, makeFolder, replaceFile, resolveLinks, syncFolder } from '@aepkit/utils/files';
 import { createTwoFilesPatch, FILE_HEADERS_ONLY } from 'diff';
 
 import { HookError } from './errors.js';
@@ -65,12 +65,12 @@ export async function replaceSettings(
     if (after === undefined) {
       await assertUnchanged();
       await rm(target, { force: true });
+      await syncFolder(dirname(target));
       return undefined;
     }
     const createdFolder = makeFolder(dirname(target), 0o755);
     await replaceFile(target, after, {
       mode: stats === undefined ? mode : stats.mode & 0o777,
-      sync: true,
       check: assertUnchanged,
     });
     // Under sudo, the user must remain the owner.

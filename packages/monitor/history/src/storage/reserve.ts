@@ -23,7 +23,7 @@ export async function balanceReserve(data: string): Promise<void> {
     else if (free > 4 * RESERVE_BYTES) {
       const isComplete = (await orMissing(stat(file)))?.size === RESERVE_BYTES;
       // Zeros would take no space on a file system that compresses.
-      if (!isComplete) await replaceFile(file, randomBytes(RESERVE_BYTES));
+      if (!isComplete) await replaceFile(file, randomBytes(RESERVE_BYTES), { sync: false });
     }
   } catch {
     // The history reports what is wrong with the disk.

@@ -50,7 +50,7 @@ export const localAgentsPlugin = definePlugin({
         for (const folder of new Set([...hookFolders(data, url), resolveHookFolder(data)])) {
           try {
             makeFolder(folder);
-            await replaceFile(agentKeyFile(folder), `${JSON.stringify(key)}\n`);
+            await replaceFile(agentKeyFile(folder), `${JSON.stringify(key)}\n`, { sync: false });
             files.push(agentKeyFile(folder));
           } catch (error) {
             host.logger.warn(
