@@ -1,4 +1,5 @@
 import { readFile, writeFile } from 'node:fs/promises';
+import { dirname } from 'node:path';
 
 import {
   createKeyPair,
@@ -8,7 +9,7 @@ import {
   signCard,
 } from '@aepkit/identity';
 import { errorMessage } from '@aepkit/utils';
-import { readSecretFile } from '@aepkit/utils/files';
+import { readSecretFile, syncFolder } from '@aepkit/utils/files';
 import { Command } from '@commander-js/extra-typings';
 
 import { CliError, collect, EXIT, positive, UsageError } from './command.js';
@@ -29,9 +30,10 @@ export function identityCommand(context: Context) {
     .action(async (file, { operator }) => {
       const { privateKey, publicKey } = await createKeyPair(operator);
       const text = `${JSON.stringify(privateKey)}\n`;
-      await withErrorPrefix(`cannot create ${file}`, () =>
-        writeFile(file, text, { flag: 'wx', mode: 0o600 }),
-      );
+      await withErrorPrefix(`cannot create ${file}`, async () => {
+        await writeFile(file, text, { flag: 'wx', mode: 0o600, flush: true });
+        await syncFolder(dirname(file));
+      });
       await context.print(JSON.stringify(publicKey));
       context.say(`created ${file}. Add the public key to your identity-keys file`);
     });

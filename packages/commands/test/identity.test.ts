@@ -1,7 +1,7 @@
 import { stat, writeFile } from 'node:fs/promises';
 
 import { tempDir } from '@aepkit/testkit';
-import { needs } from '@aepkit/testkit/system';
+import { needs, watchFlushes } from '@aepkit/testkit/system';
 import { expect, it } from 'vitest';
 
 import { aepIn } from './support.js';
@@ -28,4 +28,11 @@ it('aep identity creates a private key, signs a document and verifies it', async
   await writeFile(card, signed.stdout.replace(/[^.]*$/, 'AAAA'));
   const forged = await run('verify', card, '--keys', keys);
   expect([forged.code, forged.stderr]).toEqual([1, expect.stringContaining('(bad-signature)')]);
+});
+
+it('a private key survives a power failure once its public key has been printed', async () => {
+  await using home = await tempDir();
+  const survivors = await watchFlushes(home.path);
+  await aepIn(home.path).run(['identity', 'keygen', home.file('key'), '--operator', 'acme']);
+  expect(survivors().key).toContain('acme');
 });

@@ -1,5 +1,8 @@
 import { chmodSync, copyFileSync, existsSync, renameSync, rmSync } from 'node:fs';
+import { dirname } from 'node:path';
 import { backup } from 'node:sqlite';
+
+import { syncFolder } from '@aepkit/utils/files';
 
 import { type Database, withDatabase } from './database.js';
 import { damagedError, HistoryError, toHistoryError, withFileErrors } from './errors.js';
@@ -38,6 +41,7 @@ export async function backupHistory(path: string, backupPath: string): Promise<v
     });
     syncFile(temp);
     renameSync(temp, backupPath);
+    await syncFolder(dirname(backupPath));
   } catch (error) {
     rmSync(temp, { force: true });
     throw toHistoryError(error, path);

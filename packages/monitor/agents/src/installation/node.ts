@@ -5,7 +5,14 @@ import { copyFile, lstat, rm, stat, symlink } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { basename, dirname, join } from 'node:path';
 
-import { makeFolder, orMissing, realPath, renameWithRetries } from '@aepkit/utils/files';
+import {
+  makeFolder,
+  orMissing,
+  realPath,
+  renameWithRetries,
+  syncFile,
+  syncFolder,
+} from '@aepkit/utils/files';
 
 import { installPaths, isInNodeModules, isUserPath } from './paths.js';
 import { findProgram } from './programs/find.js';
@@ -53,6 +60,7 @@ export async function installNode(system: System = process): Promise<void> {
     if (!isCopied) await symlink(systemPath ?? findLinkTarget(system), tempFile);
     await releaseNode();
     await renameWithRetries(tempFile, node);
+    await syncFolder(dirname(node));
   } finally {
     await rm(tempFile, { force: true });
   }
@@ -97,6 +105,7 @@ async function isCopyOf(copy: string, original: string): Promise<boolean> {
  */
 async function copyNode(from: string, to: string): Promise<boolean> {
   await copyFile(from, to, constants.COPYFILE_FICLONE);
+  await syncFile(to);
   try {
     await runProgram(to, ['--version'], { timeoutMs: MAX_START_MS });
     return true;

@@ -1,20 +1,37 @@
 // Copies aepkit. Each build gets its own folder and `aep.mjs` points to the current one, so
 // upgrades are atomic and a running monitor keeps its files.
 import { hash } from 'node:crypto';
-import { constants, existsSync, readdirSync, readFileSync, realpathSync, statSync } from 'node:fs';
+import {
+  constants,
+  type Dirent,
+  existsSync,
+  readdirSync,
+  readFileSync,
+  realpathSync,
+  statSync,
+} from 'node:fs';
 import { copyFile, mkdtemp, readdir, rm, stat, utimes } from 'node:fs/promises';
 import { createRequire } from 'node:module';
 import { dirname, join, relative } from 'node:path';
+import { Readable } from 'node:stream';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 
 import { ignoreErrors } from '@aepkit/utils';
-import { makeFolder, orMissing, renameWithRetries, replaceFile } from '@aepkit/utils/files';
+import {
+  makeFolder,
+  orMissing,
+  renameWithRetries,
+  replaceFile,
+  syncFile,
+  syncFolder,
+} from '@aepkit/utils/files';
 
 import { isInFolder } from '../folders/index.js';
 import { findOrigin, installPaths, isSystemPackage } from './paths.js';
 
 /** A newer folder may still be another process's draft. */
 const MIN_UNUSED_MS = 600_000;
+const MAX_PARALLEL_SYNCS = 16;
 /** Everything that the program needs at run time. `wasm` may be missing in a clone. */
 const PROGRAM_PARTS = ['package.json', 'bin', 'dist', 'wasm'];
 
@@ -42,7 +59,7 @@ export async function installProgram(main: string): Promise<void> {
   if (nextMain === previousMain) return;
 
   makeFolder(installPaths().folder);
-  await replaceFile(installPaths().main, createEntry(nextMain), { sync: true });
+  await replaceFile(installPaths().main, createEntry(nextMain));
   await removeOldBuilds([nextMain, previousMain ?? nextMain]);
 }
 
@@ -137,13 +154,24 @@ async function writeBuild(build: string, files: readonly ProgramFile[]): Promise
     // Wait for all copies even if one fails, so that none is in flight during the cleanup.
     await Promise.allSettled(copies);
     await Promise.all(copies);
+    // A build that exists is never copied again, so a power failure must not leave it incomplete.
+    await syncTree(draft);
     await renameWithRetries(draft, build);
+    await syncFolder(buildsFolder());
   } catch (error) {
     // Another process may have written the same build meanwhile.
     if (!existsSync(build)) throw error;
   } finally {
     await rm(draft, { recursive: true, force: true });
   }
+}
+
+async function syncTree(folder: string): Promise<void> {
+  const entries = Readable.from(await readdir(folder, { withFileTypes: true }));
+  const sync = (entry: Dirent): Promise<void> =>
+    (entry.isDirectory() ? syncTree : syncFile)(join(folder, entry.name));
+  await entries.forEach(sync, { concurrency: MAX_PARALLEL_SYNCS });
+  await syncFolder(folder);
 }
 
 /** Preserves the mtime, because a monitor that is older than its files counts as outdated. */

@@ -61,6 +61,8 @@ export async function removeProfileLines(): Promise<void> {
     const lines = (await readFile(profile.file, 'latin1')).split('\n');
     const rest = lines.filter((line) => line !== profile.line).join('\n');
     const isDisposable = rest === '' && (await lstat(profile.file)).isFile();
-    await (isDisposable ? rm(profile.file) : writeFile(profile.file, rest, 'latin1'));
+    await (isDisposable
+      ? rm(profile.file)
+      : writeFile(profile.file, rest, { encoding: 'latin1', flush: true }));
   }
 }

@@ -1,7 +1,7 @@
 import { execFileSync } from 'node:child_process';
-import { existsSync } from 'node:fs';
+import { existsSync, statSync } from 'node:fs';
 import * as fs from 'node:fs/promises';
-import { dirname } from 'node:path';
+import { dirname, join } from 'node:path';
 
 import { type TempDir, tempDir } from '@aepkit/testkit';
 import { needs } from '@aepkit/testkit/system';
@@ -67,6 +67,20 @@ describe('the installation', () => {
     await fs.rm(home.file('.nvm'), { recursive: true });
     expect(run(installPaths().script, 'two words')).toBe('1.0.0 main asset two words');
     expect(nodePath()).toBe(installPaths().node);
+  });
+
+  it('every file of the installed copy is flushed, since none is copied twice', async () => {
+    await using handle = await fs.open(import.meta.filename);
+    using sync = vi.spyOn(Object.getPrototypeOf(handle) as fs.FileHandle, 'sync');
+    const flushed = new Set<number>();
+    sync.mockImplementation(async function (this: fs.FileHandle) {
+      flushed.add((await this.stat()).ino);
+    });
+    await (await cachedProgram('1.0.0')).installCopy();
+    const { folder } = installPaths();
+    const files = (await fs.readdir(folder, { recursive: true })).map((name) => join(folder, name));
+    expect(files).toContain(installPaths().node);
+    expect(files.filter((file) => !flushed.has(statSync(file).ino))).toEqual([]);
   });
 
   it('the installed copy keeps koffi and its binaries', async () => {
