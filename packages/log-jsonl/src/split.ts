@@ -6,9 +6,13 @@ import { open, readdir, rm, stat, truncate } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 
-import { isDiskFull, orMissing, renameWithRetries, syncFolder } from '@aepkit/utils/files';
-
-import { flush } from './segment.js';
+import {
+  isDiskFull,
+  orMissing,
+  renameWithRetries,
+  syncFile,
+  syncFolder,
+} from '@aepkit/utils/files';
 
 const PIECE_SUFFIX = /(?:\.piece-(\d+))?\.jsonl$/;
 const UNFINISHED = /^(.+\.jsonl)\.(?:tail-(\d+)|shift-(\d+)-(\d+))$/;
@@ -64,7 +68,7 @@ async function moveTail(path: string, position: number): Promise<void> {
     );
     await syncFolder(dirname(path));
     await truncate(path, position);
-    await flush(path);
+    await syncFile(path);
   } finally {
     await settleTail(path, position);
   }
