@@ -161,7 +161,7 @@ export function openWriter({
 }: HistoryOptions): Database {
   const db = new Database(path, { timeout: BUSY_TIMEOUT_MS });
   // A negative cache size is in KiB. Automatic checkpoints delay a commit, so their threshold is
-  // higher than the one in `createWalCheckpoint`.
+  // higher than the one in `Wal`.
   db.exec(`
     PRAGMA synchronous = ${synchronous};
     PRAGMA cache_size = ${-WRITER_CACHE_KIB};

@@ -1,9 +1,10 @@
 // WAL checkpoints move SQLite's write-ahead log into the database. They're unrelated to
 // `History.setCheckpoint`.
-import { fdatasync, fstatSync, openSync } from 'node:fs';
+import { fdatasync, fdatasyncSync, fstatSync, openSync, readSync, writeSync } from 'node:fs';
 import { performance } from 'node:perf_hooks';
 
 import { BUSY_TIMEOUT_MS, CHECKPOINT_BYTES, type Database } from './database.js';
+import { classifyError } from './errors.js';
 
 /** Sync the WAL after this much busy time, so a checkpoint has little left to flush. */
 const SYNC_WORK_MS = 30;
@@ -14,34 +15,92 @@ const MAX_WAL_BYTES = 4 * CHECKPOINT_BYTES;
  * not block commits.
  */
 const READER_WAIT_MS = 50;
+const REWRITE_CHUNK_BYTES = 1024 ** 2;
 
-/**
- * Returns a function that checkpoints the WAL when it gets large. Call it after acknowledging a
- * commit, so that only the next commit waits for the disk. The WAL's descriptor stays open until
- * the thread exits.
- */
-export function createWalCheckpoint(db: Database, path: string): () => void {
-  const file = openSync(`${path}-wal`, 'r+');
-  const workedMs = (): number => performance.eventLoopUtilization().active;
-  let syncAt = SYNC_WORK_MS;
-  return () => {
-    if (workedMs() > syncAt) {
-      // Only one sync at a time.
-      syncAt = Infinity;
-      // A failure is harmless, since the checkpoint syncs anyway.
-      fdatasync(file, () => {
-        syncAt = workedMs() + SYNC_WORK_MS;
-      });
+/** Keeps the WAL small, and on the disk. Its descriptor stays open until the thread exits. */
+export class Wal {
+  readonly #db: Database;
+  readonly #file: number;
+  #syncAt = SYNC_WORK_MS;
+  #hasFailed = false;
+
+  constructor(db: Database, path: string) {
+    this.#db = db;
+    this.#file = openSync(`${path}-wal`, 'r+');
+  }
+
+  /**
+   * Checkpoints the WAL if it's large. Call it after acknowledging a commit, so that only the next
+   * commit waits for the disk. Never throws: that commit reports what's wrong.
+   */
+  checkpoint(): void {
+    try {
+      this.#syncInBackground();
+      this.#checkpointIfLarge();
+    } catch (error) {
+      this.#hasFailed ||= classifyError(error) === 'disk-failed';
     }
+  }
 
+  /**
+   * Repairs the WAL after a failed flush, and throws if the disk still fails. Call it before each
+   * write that will be acknowledged: after a crash, SQLite discards every commit behind a hole.
+   */
+  recover(): void {
+    if (!this.#hasFailed) return;
+    // Linux marks the failed pages as written, so a flush alone would succeed without them.
+    // Unlike emptying the WAL, rewriting it also works while another program is reading.
+    this.#db.transaction('write', () => rewrite(this.#file));
+    fdatasyncSync(this.#file);
+    // The failure may have been in the database file, which only a checkpoint writes again.
+    truncateWal(this.#db);
+    this.#hasFailed = false;
+  }
+
+  /** Puts every commit so far on the disk, or throws. */
+  sync(): void {
+    this.recover();
+    try {
+      fdatasyncSync(this.#file);
+    } catch (error) {
+      this.#hasFailed = true;
+      throw error;
+    }
+  }
+
+  #syncInBackground(): void {
+    if (workedMs() <= this.#syncAt) return;
+    // Only one sync at a time.
+    this.#syncAt = Infinity;
+    fdatasync(this.#file, (error) => {
+      this.#hasFailed ||= error !== null;
+      this.#syncAt = workedMs() + SYNC_WORK_MS;
+    });
+  }
+
+  #checkpointIfLarge(): void {
+    const db = this.#db;
     // SQLite truncates the file to CHECKPOINT_BYTES when the WAL restarts, so only a larger file
     // proves that the WAL has outgrown that size.
-    const { size } = fstatSync(file);
+    const { size } = fstatSync(this.#file);
     if (size <= CHECKPOINT_BYTES) return;
     const pages = db.get<{ log: number; checkpointed: number }>('PRAGMA wal_checkpoint(PASSIVE)');
     // The log starts over only when no reader uses it.
     if (size > MAX_WAL_BYTES && pages?.log === pages?.checkpointed) truncateWal(db);
-  };
+  }
+}
+
+function workedMs(): number {
+  return performance.eventLoopUtilization().active;
+}
+
+/** Writes a file's content over itself. */
+function rewrite(file: number): void {
+  const chunk = Buffer.allocUnsafe(REWRITE_CHUNK_BYTES);
+  const { size } = fstatSync(file);
+  for (let position = 0; position < size; position += chunk.length) {
+    writeSync(file, chunk, 0, readSync(file, chunk, { position }), position);
+  }
 }
 
 /** Empties the write-ahead log, unless a reader keeps using it. */

@@ -3,7 +3,7 @@
 import { setImmediate, setTimeout as sleep } from 'node:timers/promises';
 import { workerData } from 'node:worker_threads';
 
-import { ignoreErrors, serial, Wakeup } from '@aepkit/utils';
+import { serial, Wakeup } from '@aepkit/utils';
 import { sendNotice, serveTasks } from '@aepkit/utils/threads';
 
 import { addContent } from './add-content.js';
@@ -28,7 +28,7 @@ import type { Retention, Unit } from './retention.js';
 import { readState } from './schema.js';
 import { createScrub } from './scrub.js';
 import { type Move, moveSessions } from './senders.js';
-import { createWalCheckpoint } from './wal-checkpoint.js';
+import { Wal } from './wal-checkpoint.js';
 import { type Group, type Outcome, Writer } from './writer.js';
 
 /** Duration of a background step, which blocks commits. */
@@ -92,16 +92,15 @@ async function yieldToCalls(): Promise<void> {
 function openTasks(): WriterTasks {
   const db = openWriter(options);
   const writer = new Writer(db, options);
-  const walCheckpoint = createWalCheckpoint(db, options.path);
+  const wal = new Wal(db, options.path);
   const scrub = createScrub(db, options.path);
   const committed = new Wakeup();
   const deriveQueue = serial();
   const deleteQueue = serial();
   let { revision } = readState(db);
 
-  /** Ignores errors: if the disk fails, the next commit fails as well, and reports that. */
   function checkpointSoon(): void {
-    void yieldToCalls().then(() => ignoreErrors(walCheckpoint));
+    void yieldToCalls().then(() => wal.checkpoint());
   }
 
   /**
@@ -115,6 +114,13 @@ function openTasks(): WriterTasks {
     if (revision > before) sendNotice('changed' satisfies WriterNotice);
     checkpointSoon();
     return result;
+  }
+
+  /** Like `mutate`, for Events. It refuses them for as long as the disk can't be flushed. */
+  function store<T>(work: () => T): T {
+    wal.recover();
+    committed.wake();
+    return mutate(work);
   }
 
   /** Returns whether the goal is reached. */
@@ -196,18 +202,9 @@ function openTasks(): WriterTasks {
 
   return {
     offset: () => writer.offset,
-    commit(group) {
-      committed.wake();
-      return mutate(() => writer.commit(group));
-    },
-    addLoss() {
-      committed.wake();
-      return mutate(() => writer.addLoss());
-    },
-    addContent(copies) {
-      committed.wake();
-      return mutate(() => db.transaction('write', () => addContent(db, copies)));
-    },
+    commit: (group) => store(() => writer.commit(group)),
+    addLoss: () => store(() => writer.addLoss()),
+    addContent: (copies) => store(() => db.transaction('write', () => addContent(db, copies))),
     async caughtUp({ part, upTo }) {
       const step = (target: DeriveGoal['part']) =>
         deriveStep({ part: target, upTo }, URGENT_STEP_MS);
@@ -226,7 +223,10 @@ function openTasks(): WriterTasks {
     },
     move(move) {
       writer.clearCache();
-      return mutate(() => db.transaction('write', () => moveSessions(db, move)));
+      const count = mutate(() => db.transaction('write', () => moveSessions(db, move)));
+      // Otherwise, a power failure would give the sessions back to their old sender.
+      wal.sync();
+      return count;
     },
     mark: (session, marks) =>
       mutate(() => db.transaction('write', () => setMarks(db, session, marks))),
