@@ -115,7 +115,7 @@ describe('a lower size limit', () => {
       let count = 0;
       const spies = (['sync', 'datasync'] as const).map((name) =>
         vi.spyOn(methods, name).mockImplementation(function (this: FileHandle) {
-          const filter = (file: string) => !/lock-\w+$/.test(file);
+          const filter = (file: string) => !/lock-[\w-]+$/.test(file);
           cpSync(path, join(crashes.path, String(count++)), { recursive: true, filter });
           return Promise.resolve();
         }),
