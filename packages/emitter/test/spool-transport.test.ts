@@ -1,3 +1,5 @@
+import { readdirSync, truncateSync } from 'node:fs';
+
 import { type AepEvent, type WireEvent, wireEvent } from '@aepkit/envelope';
 import { openSpool } from '@aepkit/spool';
 import { buildEvent, tempDir } from '@aepkit/testkit';
@@ -266,6 +268,26 @@ describe('spoolTransport', () => {
     expect(seqs(inner.events)).toEqual([0]);
     expect(rejected).toHaveLength(1);
     await transport.close();
+  });
+
+  it.each([
+    ['reports the Events that a power failure has destroyed', true],
+    ['reports no loss if its Events have reached the disk', false],
+  ])('spool %s', async (_, isCutOff) => {
+    await using dir = await tempDir();
+    const earlier = await openSpool({ path: dir.path });
+    await earlier.append([0, 1].map((seq) => ({ text: wire(seq).json })));
+    const [unflushed = ''] = readdirSync(dir.path).filter((name) => name.endsWith('.lines'));
+    await earlier.append([{ text: wire(2).json }]);
+    if (isCutOff) truncateSync(dir.file(unflushed));
+
+    const onRejected = vi.fn();
+    const { inner, transport } = await spooled(dir.path, { onRejected });
+    expect(await drained(transport)).toBe(true);
+    await transport.close();
+    expect(seqs(inner.events)).toEqual(isCutOff ? [2] : [0, 1, 2]);
+    const error = { code: 'spool-damaged', message: expect.stringContaining('fsync: true') };
+    expect(onRejected.mock.calls).toMatchObject(isCutOff ? [[2, error]] : []);
   });
 
   it('spool ignores errors of callbacks, and close ends a drain that fails', async () => {

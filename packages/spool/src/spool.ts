@@ -70,7 +70,7 @@ export class Spool {
    */
   async drain(
     deliver: (lines: readonly string[]) => Promise<void>,
-    { maxLines = 500, maxBytes = 1_048_576, signal }: DrainOptions = {},
+    { maxLines = 500, maxBytes = 1_048_576, signal, onLost }: DrainOptions = {},
   ): Promise<DrainOutcome> {
     checkLimits({ maxLines, maxBytes });
     const busy = { delivered: 0, left: true, busy: true };
@@ -79,6 +79,7 @@ export class Spool {
     const limits = {
       maxLines,
       maxBytes,
+      onLost,
       isStopped: () => this.#isClosed || signal?.aborted === true,
     };
     let delivery: Promise<void> | undefined;
