@@ -119,7 +119,10 @@ export class HookSpools {
   #reportDropped(spool: string, dropped: number): void {
     if (dropped === 0) return;
     const { logger, onLost } = this.#deps;
-    onLost(dropped, 'the disk was full, or too many calls waited for the monitor');
+    onLost(
+      dropped,
+      'the disk was full, the power failed, or too many calls waited for the monitor',
+    );
     logger.warn({ spool, dropped }, 'dropped hook calls because the spool or its disk was full');
   }
 
