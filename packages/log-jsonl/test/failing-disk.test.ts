@@ -1,8 +1,9 @@
-import { fstatSync, promises, statSync } from 'node:fs';
+import { fstatSync, promises, readdirSync, statSync, writeFileSync } from 'node:fs';
 import type { FileHandle } from 'node:fs/promises';
+import { join } from 'node:path';
 
 import { fakeClock } from '@aepkit/testkit/fake-clock';
-import { replaceBuiltins } from '@aepkit/testkit/system';
+import { needs, replaceBuiltins } from '@aepkit/testkit/system';
 import { withResolvers } from '@aepkit/utils';
 import { expect, it, onTestFinished, vi } from 'vitest';
 
@@ -64,6 +65,20 @@ it('a batch is refused if the file that it would follow fails to flush', async (
   await log.close();
   expect(files().filter((file) => disk.holes.has(statSync(file).ino))).toEqual([]);
   expect(await read(await open())).toEqual([0]);
+});
+
+it("a restart after a crash doesn't forget a failed flush", async () => {
+  needs('Unix sockets');
+  const { disk, log, open, files, path } = await setupDisk();
+  await log.append([event(0)]);
+  const lock = readdirSync(path).find((name) => name.startsWith('lock-'))!;
+  disk.isFailing = true;
+  await log.close();
+  writeFileSync(join(path, lock), '');
+
+  disk.isFailing = false;
+  expect(await read(await open())).toEqual([0]);
+  expect(files().filter((file) => disk.holes.has(statSync(file).ino))).toEqual([]);
 });
 
 it('no append waits for a flush while the disk is sound, nor once it has recovered', async () => {

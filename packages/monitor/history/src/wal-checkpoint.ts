@@ -22,11 +22,13 @@ export class Wal {
   readonly #db: Database;
   readonly #file: number;
   #syncAt = SYNC_WORK_MS;
-  #hasFailed = false;
+  #mayHaveHole: boolean;
 
   constructor(db: Database, path: string) {
     this.#db = db;
     this.#file = openSync(`${path}-wal`, 'r+');
+    // A flush may have failed in the process that left this WAL behind.
+    this.#mayHaveHole = fstatSync(this.#file).size > 0;
   }
 
   /**
@@ -38,7 +40,7 @@ export class Wal {
       this.#syncInBackground();
       this.#checkpointIfLarge();
     } catch (error) {
-      this.#hasFailed ||= classifyError(error) === 'disk-failed';
+      this.#mayHaveHole ||= classifyError(error) === 'disk-failed';
     }
   }
 
@@ -47,14 +49,13 @@ export class Wal {
    * write that will be acknowledged: after a crash, SQLite discards every commit behind a hole.
    */
   recover(): void {
-    if (!this.#hasFailed) return;
+    if (!this.#mayHaveHole) return;
     // Linux marks the failed pages as written, so a flush alone would succeed without them.
     // Unlike emptying the WAL, rewriting it also works while another program is reading.
     this.#db.transaction('write', () => rewrite(this.#file));
-    fdatasyncSync(this.#file);
     // The failure may have been in the database file, which only a checkpoint writes again.
     truncateWal(this.#db);
-    this.#hasFailed = false;
+    this.#mayHaveHole = false;
   }
 
   /** Puts every commit so far on the disk, or throws. */
@@ -63,7 +64,7 @@ export class Wal {
     try {
       fdatasyncSync(this.#file);
     } catch (error) {
-      this.#hasFailed = true;
+      this.#mayHaveHole = true;
       throw error;
     }
   }
@@ -73,7 +74,7 @@ export class Wal {
     // Only one sync at a time.
     this.#syncAt = Infinity;
     fdatasync(this.#file, (error) => {
-      this.#hasFailed ||= error !== null;
+      this.#mayHaveHole ||= error !== null;
       this.#syncAt = workedMs() + SYNC_WORK_MS;
     });
   }
@@ -94,12 +95,16 @@ function workedMs(): number {
   return performance.eventLoopUtilization().active;
 }
 
-/** Writes a file's content over itself. */
+/**
+ * Writes a file's content over itself, and flushes it. A reader can let the WAL grow to gigabytes,
+ * so this starts with the newest chunk, and stops at the first that fails.
+ */
 function rewrite(file: number): void {
   const chunk = Buffer.allocUnsafe(REWRITE_CHUNK_BYTES);
   const { size } = fstatSync(file);
-  for (let position = 0; position < size; position += chunk.length) {
+  for (let position = size - (size % chunk.length); position >= 0; position -= chunk.length) {
     writeSync(file, chunk, 0, readSync(file, chunk, { position }), position);
+    fdatasyncSync(file);
   }
 }
 

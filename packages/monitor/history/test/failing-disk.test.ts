@@ -6,9 +6,14 @@ import { tempDir } from '@aepkit/testkit';
 import { replaceBuiltins } from '@aepkit/testkit/system';
 import { expect, it, onTestFinished, vi } from 'vitest';
 
-import { openReader, openWriter } from '../src/database.js';
+import { type Database, openReader, openWriter } from '../src/database.js';
 import { Wal } from '../src/wal-checkpoint.js';
 import { at, sender, testStore } from './support.js';
+
+function openEmpty(db: Database, path: string): Wal {
+  db.exec('PRAGMA wal_checkpoint(TRUNCATE)');
+  return new Wal(db, path);
+}
 
 /** As on Linux, a failed flush is reported once, and leaves a hole until that's written again. */
 async function setupWal() {
@@ -17,11 +22,14 @@ async function setupWal() {
   const path = dir.file('history.db');
   const db = openWriter({ path });
   onTestFinished(() => db.close());
+  const wal = openEmpty(db, path);
   db.exec('CREATE TABLE t (data); INSERT INTO t VALUES (randomblob(1500000))');
 
-  const disk = { isFailing: false, holeBytes: 0, waits: 0 };
+  const disk = { isFailing: false, isDirty: true, holeBytes: 0, waits: 0 };
   function flush(file: number): Error | null {
-    if (!disk.isFailing || disk.holeBytes > 0) return null;
+    const hasFailed = disk.isFailing && disk.isDirty;
+    disk.isDirty = false;
+    if (!hasFailed) return null;
     disk.holeBytes = fstatSync(file).size;
     return Object.assign(new Error('i/o error'), { code: 'EIO' });
   }
@@ -35,6 +43,7 @@ async function setupWal() {
     },
     writeSync(...args: Parameters<typeof writeSync>) {
       const bytes = writeSync(...args);
+      disk.isDirty = true;
       disk.holeBytes -= bytes;
       return bytes;
     },
@@ -42,7 +51,7 @@ async function setupWal() {
   const busy = vi.spyOn(performance, 'eventLoopUtilization');
   busy.mockReturnValue({ active: 1000, idle: 0, utilization: 1 });
   onTestFinished(() => busy.mockRestore());
-  return { path, db, disk, wal: new Wal(db, path) };
+  return { path, db, disk, wal };
 }
 
 it.each([
@@ -56,6 +65,8 @@ it.each([
   disk.isFailing = true;
   wal.checkpoint();
   for (const _ of [1, 2]) expect(() => wal.recover()).toThrow('i/o error');
+  // Each attempt gives up after one chunk.
+  expect(disk.waits).toBe(2);
 
   disk.isFailing = false;
   wal.recover();
@@ -65,6 +76,15 @@ it.each([
   const { waits } = disk;
   wal.recover();
   expect(disk.waits).toBe(waits);
+});
+
+it("a restart doesn't forget a failed flush", async () => {
+  const { path, db, disk, wal } = await setupWal();
+  disk.isFailing = true;
+  wal.checkpoint();
+  disk.isFailing = false;
+  new Wal(db, path).recover();
+  expect(disk.holeBytes).toBe(0);
 });
 
 it('no commit waits for a flush while the disk is sound', async () => {
