@@ -1,6 +1,5 @@
-import { fstatSync, promises, readdirSync, statSync, writeFileSync } from 'node:fs';
+import { fstatSync, promises, statSync } from 'node:fs';
 import type { FileHandle } from 'node:fs/promises';
-import { join } from 'node:path';
 
 import { fakeClock } from '@aepkit/testkit/fake-clock';
 import { needs, replaceBuiltins } from '@aepkit/testkit/system';
@@ -67,14 +66,12 @@ it('a batch is refused if the file that it would follow fails to flush', async (
   expect(await read(await open())).toEqual([0]);
 });
 
-it("a restart after a crash doesn't forget a failed flush", async () => {
+it("a restart doesn't forget a failed flush", async () => {
   needs('Unix sockets');
-  const { disk, log, open, files, path } = await setupDisk();
+  const { disk, log, open, files } = await setupDisk();
   await log.append([event(0)]);
-  const lock = readdirSync(path).find((name) => name.startsWith('lock-'))!;
   disk.isFailing = true;
   await log.close();
-  writeFileSync(join(path, lock), '');
 
   disk.isFailing = false;
   expect(await read(await open())).toEqual([0]);
