@@ -9,7 +9,7 @@ const LEFT_TO_RIGHT_MARK = '\u200e';
 /** ASCII other than digits and the punctuation of a sentence, such as a letter or an operator. */
 const SYNTAX = /[^\P{ASCII}\s\d.,:?!'"()%-]/u;
 /** A dot that ends no word or number is a path, or the command that runs a file. */
-const LEADING_DOT = /(?<![\P{ASCII}\d.])\./u;
+const LEADING_DOT = /(?<![\P{ASCII}\d][)"'%]?|\.)\./u;
 
 /** Returns false for what can only be prose, such as a program's question in Hebrew. */
 export function mayBeCommand(text: string): boolean {

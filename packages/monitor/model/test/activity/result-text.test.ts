@@ -30,6 +30,17 @@ it.for<[name: string, tool: string, result: unknown, shown: string]>([
     'one',
   ],
   ['an older one', 'Bash', 'Exit code: 0\nWall time: 0 seconds\nOutput:\none', 'one'],
+  ['one on Windows', 'Bash', `Command: pwsh.exe -Command ls\n${header('Exit code: 0')}one`, 'one'],
+  ['one that edits', 'Bash', { content: `${header('Exit code: 0')}one`, diffs: [] }, 'one'],
+  [
+    'a screenshot in Codex',
+    MCP,
+    [
+      text('Wall time: 0.01 seconds\nOutput:'),
+      { type: 'input_image', image_url: `data:image/png;base64,${PICTURE}`, detail: 'high' },
+    ],
+    '[image]',
+  ],
   ['a tool of Qwen Code', 'agent', { llmContent: [{ text: 'Hi' }], returnDisplay: {} }, 'Hi'],
   [
     'a screenshot',
@@ -127,7 +138,7 @@ it.for([1000, 100_000])('data that is nested %i deep hardly grows', (depth) => {
 it.for(['\n', '\nChunk ID: ', '\nWall time: ', '\u001b[', 'a'])(
   'a result full of %j takes linear time',
   (piece) => {
-    expect(isLinear(piece, (run) => formatResult(MCP, `Command: sh -c ${run}`))).toBe(true);
+    expect(isLinear(piece, (run) => formatResult('Bash', `Command: ${run}`))).toBe(true);
     expect(isLinear(piece, (run) => formatResult(MCP, JSON.stringify({ log: run })))).toBe(true);
   },
 );

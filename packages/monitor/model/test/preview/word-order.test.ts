@@ -13,13 +13,16 @@ it.for([
   [`${ALEF} > *`, `|${ALEF}| > *`],
   [`. ${ALEF} ${BET}`, `. |${ALEF}| |${BET}|`],
   ['echo \ufefd# ;\ufefe', 'echo |\ufefd|# ;|\ufefe|'],
+  [`'.' ${ALEF}`, `'.' |${ALEF}|`],
 ] as const)('each right-to-left word of a command is kept in its place %#', ([command, shown]) => {
   expect(show(command)).toBe(shown);
 });
 
-it.for(['rm отчёт.txt 订单', 'לאשר החזר של 49.90 ₪? תודה...', 'هل توافق على الدفع، يا علي؟'])(
-  'other scripts and plain sentences get no marks: %s',
-  (text) => {
-    expect(show(text)).toBe(text);
-  },
-);
+it.for([
+  'rm отчёт.txt 订单',
+  'אמר "שלום". עלה 5%.',
+  'לאשר החזר של 49.90 ₪? תודה...',
+  'هل توافق على الدفع، يا علي؟',
+])('other scripts and plain sentences get no marks: %s', (text) => {
+  expect(show(text)).toBe(text);
+});

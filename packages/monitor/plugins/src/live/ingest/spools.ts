@@ -123,7 +123,10 @@ export class HookSpools {
       dropped,
       'the disk was full, the power failed, or too many calls waited for the monitor',
     );
-    logger.warn({ spool, dropped }, 'dropped hook calls because the spool or its disk was full');
+    logger.warn(
+      { spool, dropped },
+      'lost hook calls to a full spool or disk, or to a power failure',
+    );
   }
 
   async #store(spool: string, lines: readonly string[]): Promise<void> {

@@ -106,7 +106,7 @@ describe('hook calls that wait', () => {
       { lines: 0, bytes: 0, dropped: 0 },
     ]);
     expect(logged.map(([message]) => message)).toEqual([
-      'dropped hook calls because the spool or its disk was full',
+      'lost hook calls to a full spool or disk, or to a power failure',
       'dropped an unreadable hook call',
       'stored spooled hook calls',
     ]);
