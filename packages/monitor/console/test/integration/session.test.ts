@@ -48,7 +48,7 @@ it('a session with deep paths that spans two days lists its files and prompts re
     const time = new Date(Date.now() - daysAgo * DAY_MS + turn * 1000).toISOString();
     return monitor.send('long', type, data, { run: `r${turn}`, time });
   };
-  const file_path = '/shop/packages/storefront/src/features/checkout/summary/cart.ts';
+  const file_path = '/shop/packages/storefront/src/features/checkout/components/summary/cart.ts';
   await send(1, 1, 'run.started', { prompt: 'Fix the tax' });
   // A formatter changes the line in between, so there's no exact total.
   for (const lines of [
