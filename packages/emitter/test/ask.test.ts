@@ -120,6 +120,28 @@ it('ask closes its question after its time, and rejects a late answer', async ()
   expect(results('late')).toEqual(['control.rejected']);
 });
 
+it.each([
+  { sleptMs: 300_000, timeoutMs: 300_000, outcome: 'timeout' },
+  { sleptMs: 299_999, timeoutMs: 300_000, outcome: 'answered' },
+  { sleptMs: 86_400_000, timeoutMs: Infinity, outcome: 'answered' },
+])(
+  'after a sleep of $sleptMs ms, Allow with a timeout of $timeoutMs ms gives $outcome',
+  async ({ sleptMs, timeoutMs, outcome }) => {
+    // While a machine sleeps, the date moves on and timers don't.
+    vi.useFakeTimers({ toFake: ['Date'] });
+    const { session, answer, events, results } = await agent();
+    const decision = session.ask({ prompt: 'May I?', timeoutMs }).catch(({ cause }) => cause);
+    vi.setSystemTime(Date.now() + sleptMs);
+    await answer('allow', { option: 'allow' });
+
+    expect(await decision).toMatchObject({ outcome });
+    expect(results('allow')).toEqual([
+      outcome === 'timeout' ? 'control.rejected' : 'attention.answered',
+    ]);
+    expect(faults(events())).toEqual([]);
+  },
+);
+
 it.each(['signal', 'end', 'release', 'close'] as const)('%s dismisses a question', async (way) => {
   const { emitter, session, events } = await agent();
   const controller = new AbortController();
