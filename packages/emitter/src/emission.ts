@@ -238,13 +238,16 @@ export interface Session {
    * Ends the session: closes open requests, cancels open turns, marks unfinished tool calls, and
    * emits `session.ended`. Returns the id of that Event (AEP-0002 §7.2).
    *
-   * Once the emitter is closed, it only warns and returns `undefined`, so it's safe in the
-   * `finally` block of a turn that a shutdown has cancelled.
+   * If the session has already ended or the emitter is closed, it only warns and returns
+   * `undefined`, so it's safe in a `finally` block.
    */
   end(emission?: SessionEnd): string | undefined;
   /**
    * Releases the session without ending it, so that another process can continue it. Its open turns
    * are cancelled, and afterwards `emit` throws `closed`.
+   *
+   * Commands only reach that process once this emitter's socket has closed. If your processes take
+   * turns while they stay connected, give each turn its own session with `prefix` instead.
    */
   release(): void;
   /** Flushes the session's emitter. */
