@@ -105,8 +105,8 @@ export class Reconnector {
   }
 
   /**
-   * Starts afresh after the page has woken up: resets the backoff, and makes a scheduled attempt
-   * now, unless the endpoint asked for the delay. Returns false if none was scheduled.
+   * Starts afresh after waking up: resets the backoff, and makes a scheduled attempt now, unless
+   * the endpoint asked for the delay. Returns false if none was scheduled.
    */
   wake(): boolean {
     const next = this.#next;
