@@ -202,6 +202,20 @@ it.each([
   expect(page.commands().length > 1).toBe(ms > 250);
 });
 
+it.each([
+  ['ambiguous', 'several programs claim this session'],
+  [undefined, 'it still might'],
+])('a call that times out after %s says "%s"', async (code, expected) => {
+  let message = '';
+  const page = await start((...args) =>
+    allow(...args).catch((error: Error) => void (message = error.message)),
+  );
+  // A claim that's only disputed for a while isn't to blame.
+  await page.pass(1000, 'ambiguous');
+  await page.pass(14_000, code);
+  expect(message).toContain(expected);
+});
+
 it("an agent hasn't gone if a slow replay shows that it has finished", async () => {
   const page = await start(allow, []);
   await page.pass(5000, 'no-route');
