@@ -1,4 +1,4 @@
-import { describe, expect, it, vi } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 
 import { createId } from '../src/index.js';
 import { createIdFactory } from '../src/internal.js';
@@ -24,6 +24,12 @@ describe('createId', () => {
 });
 
 describe('createIdFactory', () => {
+  it('without crypto, creating an id names the import that React Native needs', () => {
+    vi.stubGlobal('crypto', undefined);
+    onTestFinished(() => void vi.unstubAllGlobals());
+    expect(createIdFactory()).toThrow("import 'react-native-get-random-values'");
+  });
+
   it('createIdFactory works with a clock that is at 0', () => {
     using _clock = vi.spyOn(Date, 'now').mockReturnValue(0);
     expect(createIdFactory()()).toMatch(ULID);

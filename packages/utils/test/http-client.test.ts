@@ -1,4 +1,4 @@
-import { describe, expect, it, vi } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 
 import {
   backoffMs,
@@ -12,6 +12,14 @@ import {
 } from '../src/http.js';
 
 describe('endpointUrl', () => {
+  it("with React Native's read-only URL, endpointUrl names the import that it needs", () => {
+    class ReadOnlyUrl extends URL {}
+    Object.defineProperty(ReadOnlyUrl.prototype, 'hash', { get: () => '' });
+    vi.stubGlobal('URL', ReadOnlyUrl);
+    onTestFinished(() => void vi.unstubAllGlobals());
+    expect(() => endpointUrl('http://h')).toThrow("import 'react-native-url-polyfill/auto'");
+  });
+
   it.each([
     ['http://h/events', 'http://h/events'],
     ['https://h:1/p/events?x=1#y', 'https://h:1/p/events?x=1'],

@@ -1,6 +1,11 @@
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 
-import type { SocketItem, WebSocketConstructor, WebSocketSettings } from '../../src/index.js';
+import {
+  connect,
+  type SocketItem,
+  type WebSocketConstructor,
+  type WebSocketSettings,
+} from '../../src/index.js';
 import * as node from '../../src/index-node.js';
 import { collect, scripted, ScriptedSocket, tick } from './scripted-socket.js';
 
@@ -115,4 +120,25 @@ describe('a token', () => {
     expect(told).toMatchObject([{ type: 'closed', reason: 'no-response' }]);
     await open.close();
   });
+});
+
+it.each([
+  ["a runtime's own WebSocket", {}, true, ['headers']],
+  ['ws as the global class', { on() {} }, true, ['headers', 'maxPayload', 'perMessageDeflate']],
+  ["an app's own class", {}, false, ['headers', 'maxPayload', 'perMessageDeflate']],
+])('%s gets only the settings that it may know', async (_, methods, isGlobal, expected) => {
+  let names: string[] = [];
+  class Socket {
+    onclose?: (event: object) => void;
+    close = () => this.onclose?.({});
+    constructor(_url: string, _protocols: string[], settings: WebSocketSettings) {
+      names = Object.keys(settings);
+    }
+  }
+  Object.assign(Socket.prototype, methods);
+  if (isGlobal) vi.stubGlobal('WebSocket', Socket);
+  onTestFinished(() => void vi.unstubAllGlobals());
+  await using client = connect('ws://endpoint.test', { webSocket: Socket as never });
+  client.subscribe();
+  expect(names).toEqual(expected);
 });
