@@ -73,6 +73,25 @@ describe('in a browser', () => {
     expect(await attempts(false)).toEqual([undefined, undefined, 'origin-not-allowed']);
   });
 
+  it.each([
+    ['chrome-extension://abc', 'passes', /add chrome-extension:\/\/abc to .*allowedOrigins/],
+    ['chrome-extension://abc', 'blocks', /add chrome-extension:\/\/abc to .*allowedOrigins/],
+    ['file://', 'passes', /serve this page over HTTP/],
+    ['file://', 'blocks', /serve this page over HTTP/],
+    ['null', 'blocks', /serve this page over HTTP/],
+    ['https://page.example', 'passes', /Check that it serves one, and that any proxy/],
+    ['https://page.example', 'blocks', /add https:\/\/page.example to .*allowedOrigins/],
+  ])('a socket from %s, where CORS %s, gets advice that works', async (origin, cors, advice) => {
+    vi.stubGlobal('location', { origin });
+    onTestFinished(() => void vi.unstubAllGlobals());
+    const diagnosis = new Diagnosis((_url, { mode }) =>
+      mode === 'cors' && cors === 'blocks'
+        ? Promise.reject(new TypeError())
+        : Promise.resolve(new Response()),
+    );
+    expect((await diagnosis.explain(undefined, 'wss://a.example')).detail).toMatch(advice);
+  });
+
   it("a page that was connected outlasts a proxy's error pages", async () => {
     expect(await attempts(true)).toEqual([undefined, undefined, undefined]);
   });
