@@ -25,6 +25,19 @@ it('runProgram reports an error in one escaped line, and returns its exit code',
   expect(await run({ fail }, 'fail')).toEqual({ code: 3, stdout: '', stderr: 'aep: no\\x1b\n' });
 });
 
+it.each([
+  ['nats://s3cret@host:4222', 'nats://***@host:4222'],
+  ['postgres://app:p@ss/word@host/db', 'postgres://***@host/db'],
+  ['weida://fingerprint@host:1', 'weida://fingerprint@host:1'],
+  ['http://host/', 'http://host/'],
+])('an error quotes the argument %s as %s', async (url, shown) => {
+  const command = new Command('read').argument('<url>').action(() => {
+    throw new CliError(`cannot read ${url}. Install @aepkit/cli`);
+  });
+  const { stderr } = await run({ read: () => Promise.resolve(command) }, `read ${url}`);
+  expect(stderr).toBe(`aep: cannot read ${shown}. Install @aepkit/cli\n`);
+});
+
 it('an argument outside its choices is rejected with a list of them', async () => {
   const agent = new Argument('<agent>').choices(['codex', 'pi']);
   const connect = () => Promise.resolve(new Command('connect').addArgument(agent));

@@ -25,6 +25,32 @@ const shown = (event: WireEvent | undefined): RegExp =>
   new RegExp(`"id":"${event?.event.id ?? ''}"`);
 
 describe('aep tail FILE', () => {
+  const STORE = 'postgres://app:tiger42@db/events';
+
+  it.each([
+    [['tail', STORE], {}],
+    [['tail', 'postgres://db/events?password=tiger42'], {}],
+    [['tail', `--url=${STORE}`], {}],
+    [['tail'], { AEP_URL: STORE }],
+    [['validate', STORE], {}],
+  ])("%j refuses a database's URL without printing its password", async (args, env) => {
+    await using home = await tempDir();
+    const { code, stdout, stderr } = await aepIn(home.path).run(args, { env });
+    expect([code, stderr]).toEqual([2, expect.stringMatching(/postgres:.*db.events/)]);
+    expect(stdout + stderr).not.toContain('tiger42');
+  });
+
+  it.each(['backup:12.jsonl', 'C://logs/kim@home.jsonl'])(
+    'tail waits for the file %s',
+    async (log) => {
+      needs('sh');
+      await using home = await tempDir();
+      const tail = aepIn(home.path).start(['tail', log]);
+      await tail.output(/^waiting for .*jsonl$/m);
+      expect((await tail.stop('SIGINT')).code).toBe(0);
+    },
+  );
+
   it('tail -f follows a log, as it does by default', async () => {
     await using home = await tempDir();
     const log = home.file('s.jsonl');
