@@ -71,15 +71,10 @@ it(
     expect(await run(read)).toContain('hello progress.status');
 
     // The README.
-    const transcript = await readFirstBlock('README.md', 'console');
-    for (const step of transcript.split(/^\$ /m).slice(1)) {
-      const [command = '', ...output] = step
-        .replace('127.0.0.1:8787', new URL(page.url()).host)
-        // After the first release, readers download these files.
-        .replace(/ (events\.jsonl|redact\.mjs)/g, ' docs/examples/$1')
-        .split('\n');
-      expect(await run(command)).toBe(output.join('\n'));
-    }
+    const readme = await readFile(join(ROOT, 'README.md'), 'utf8');
+    const [, emit = ''] = /`(aep emit [^`]+)`/.exec(readme) ?? [];
+    // After the first release, readers download the file.
+    expect(await run(emit.replace(' events', ' docs/examples/events'))).toBe('3 accepted\n');
 
     // The guide's question replaces the welcome screen.
     expect(page.url()).toMatch(/welcome$/);

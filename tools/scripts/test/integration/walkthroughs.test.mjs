@@ -4,7 +4,7 @@ import { delimiter, dirname, join } from 'node:path';
 
 import { launch, tempDir } from '@aepkit/testkit';
 import { hasQuic } from '@aepkit/testkit/quic';
-import { needs, needsCurl } from '@aepkit/testkit/system';
+import { needs } from '@aepkit/testkit/system';
 import { expect, it, onTestFinished } from 'vitest';
 
 const ROOT = join(import.meta.dirname, '../../../..');
@@ -70,6 +70,7 @@ async function createProject() {
 async function follow(steps, { folder, variables }) {
   const ports = new Map();
   const exports = [];
+  let server;
   let fingerprint;
   const withPorts = (text) =>
     text
@@ -87,8 +88,9 @@ async function follow(steps, { folder, variables }) {
       exports.push(withPorts(command));
     } else if (command.endsWith(' &')) {
       const port = PORT.exec(command)?.[0];
-      const server = run(withPorts(command.slice(0, -2).replace(PORT, '0')));
-      onTestFinished(() => server.stop());
+      server = run(withPorts(command.slice(0, -2).replace(PORT, '0')));
+      const { stop } = server;
+      onTestFinished(() => stop());
       // Log lines are JSON, and the page leaves them out.
       const [greeting] = await server.output(/^[^{\n].*(?=\n)/m);
       ports.set(port, /127\.0\.0\.1:(\d+)/.exec(greeting)?.[1]);
@@ -96,6 +98,9 @@ async function follow(steps, { folder, variables }) {
       const [first, ...others] = withPorts(output).split('\n').map(toPattern);
       expect(greeting, command).toMatch(new RegExp(`^${first}$`));
       for (const line of others) await server.output(new RegExp(`^${line}$`, 'm'));
+    } else if (/^kill (?:-9 )?\$!$/.test(command)) {
+      const { stdout } = await server.stop(command.includes('-9') ? 'SIGKILL' : 'SIGTERM');
+      expect(stdout, command).toContain(output);
     } else {
       const { code, stdout } = await run(withPorts(command)).exit;
       // On a slow machine, a client says that it's still connecting. An agent is told its scope.
@@ -110,10 +115,9 @@ async function follow(steps, { folder, variables }) {
 it.each(READERS)(
   'every line of the README works, and each search twice, if %s runs it',
   async (_who, marks, mayRun) => {
-    needsCurl();
     const [program, addToPath, ...steps] = findSteps(await readPage('README.md'));
     const start = { command: 'aep monitor --port 8787 &', output: 'monitor ready at …' };
-    const searches = steps.filter(({ command }) => /^(?:aep tail|curl) /.test(command));
+    const searches = steps.filter(({ command }) => command.startsWith('aep tail '));
     const delivery = searches.find(({ command }) => command.includes('--delivery'));
     const resumes = [1, 2].map((cursor) => ({
       command: `${delivery.command} --state cursor.json`,
