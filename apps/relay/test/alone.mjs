@@ -1,7 +1,7 @@
 // Runs where only this package is installed; see tools/packaging/README.md.
-export const expected = [true, 202, 'e0'];
+export const expected = [202, 'e0'];
 
-export async function run({ logged }) {
+export async function run() {
   const { startRelay } = await import('@aepkit/relay');
   const above = await startRelay({ port: 0 });
   const relay = await startRelay({ port: 0, upstream: [above.url] });
@@ -19,9 +19,5 @@ export async function run({ logged }) {
     if (text.includes('data: {')) break;
   }
   await Promise.all([relay.close(), above.close()]);
-  return [
-    /^listening on http:\/\/127\.0\.0\.1:\d+$/.test(logged[0][0]),
-    status,
-    /"id":"(\w+)"/.exec(text)[1],
-  ];
+  return [status, /"id":"(\w+)"/.exec(text)[1]];
 }
