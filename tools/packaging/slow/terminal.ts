@@ -16,6 +16,8 @@ import type { Walkthrough } from '../src/walkthrough.js';
 const PORT = /\b(?:3000|8787)\b/g;
 /** Follows the output of each command, with its exit status. */
 const STATUS = /<status (\d+)>/;
+/** On a slow machine, `aep tail` says that it's still connecting. */
+const SLOW_NOTICE = /^waiting for http.*\n/m;
 const PATIENT = { timeout: 30_000, interval: 10 };
 
 /**
@@ -73,7 +75,7 @@ function openShell(cwd: string, env: NodeJS.ProcessEnv) {
       child.stdin.write(`${command}\nprintf '<status %s>' $?\n`);
       await vi.waitFor(() => {
         expect(printed, command).toMatch(STATUS);
-        const shown = printed.replace(STATUS, '').trim();
+        const shown = printed.replace(STATUS, '').replace(SLOW_NOTICE, '').trim();
         if (!toPattern(output).test(shown)) expect(shown, command).toBe(output.trim());
       }, PATIENT);
       expect(STATUS.exec(printed)?.[1], `the exit status of ${command}`).toBe('0');
