@@ -23,7 +23,7 @@ export interface Binding {
   /**
    * Starts the binding's server. Called again to test restarts.
    *
-   * @param port 0 the first time, and the port of its previous `url` on a restart
+   * @param port 0 the first time, and on a restart the port in the `url` that it returned
    */
   serve(backend: Backend, port: number): BindingServer | Promise<BindingServer>;
   /** Creates a client for the binding's address. */
