@@ -1,10 +1,11 @@
 import type { Socket } from 'node:net';
-import { Duplex } from 'node:stream';
+import type { Duplex } from 'node:stream';
 import { TLSSocket } from 'node:tls';
 
 import {
   type Backend,
   type Caller,
+  type ConnectionDetails,
   connectionInfo,
   type FairBudget,
   type RequestInfo,
@@ -15,7 +16,8 @@ import { isTemporaryStatus } from '@aepkit/utils/http';
 import { Aedes, type PublishPacket } from 'aedes';
 
 import { Outbox } from './outbox.js';
-import { OVERSIZED_TOPIC, skipOversized } from './oversized.js';
+import { OVERSIZED_TOPIC } from './oversized.js';
+import { packetStream } from './packet-stream.js';
 import {
   EVENTS_TOPIC,
   MESSAGE_BYTES,
@@ -60,11 +62,11 @@ export async function serveSocket(socket: Socket, context: ServerContext): Promi
     broker.close();
     return;
   }
-  const readable = socket.pipe(skipOversized(maxMessageBytes(context.backend) + HEADER_BYTES));
-  const packets = Duplex.from({ readable, writable: socket });
-  const connection = new MqttConnection(socket, new Outbox(broker.handle(packets)), context);
+  const peer = { remoteAddress: socket.remoteAddress, encrypted: socket instanceof TLSSocket };
+  const packets = packetStream(socket, maxMessageBytes(context.backend) + HEADER_BYTES);
+  const connection = new MqttConnection(packets, new Outbox(broker.handle(packets)), context);
   packets.on('data', ({ length }: Buffer) => connection.countBytes(length));
-  packets.on('close', () => socket.destroy());
+  packets.on('close', () => broker.close());
   // MQTT requires hanging up on a malformed topic, which the broker does before we see the message.
   broker.on('clientError', (_client, { message }) => {
     if (!/PUBLISH|topic/.test(message)) return;
@@ -74,13 +76,9 @@ export async function serveSocket(socket: Socket, context: ServerContext): Promi
     context.backend.reject('mqtt', error);
   });
   broker.on('ping', () => connection.packetEnded());
-  socket.on('close', () => {
-    packets.destroy();
-    broker.close();
-  });
 
   broker.authenticate = (_client, _user, password, done) => {
-    void connection.authenticate(password?.toString()).then((returnCode) => {
+    void connection.authenticate({ ...peer, token: password?.toString() }).then((returnCode) => {
       if (returnCode === undefined) done(null, true);
       else done(Object.assign(new Error('rejected'), { returnCode }), false);
     });
@@ -103,7 +101,7 @@ function maxMessageBytes({ limits }: Backend): number {
 
 /** Translates one client's packets into calls to the backend. */
 class MqttConnection {
-  readonly #socket: Socket;
+  readonly #packets: Duplex;
   readonly #outbox: Outbox;
   readonly #context: ServerContext;
   readonly #inOrder = serial();
@@ -121,11 +119,11 @@ class MqttConnection {
   #chargedBytes = 0;
   #hasFailed = false;
 
-  constructor(socket: Socket, outbox: Outbox, context: ServerContext) {
-    this.#socket = socket;
+  constructor(packets: Duplex, outbox: Outbox, context: ServerContext) {
+    this.#packets = packets;
     this.#outbox = outbox;
     this.#context = context;
-    socket.on('close', () => {
+    packets.on('close', () => {
       this.#stream?.ended.abort();
       this.packetEnded();
     });
@@ -136,10 +134,10 @@ class MqttConnection {
    */
   countBytes(length: number): void {
     this.#packetBytes += length;
-    if (this.#socket.destroyed) return;
+    if (this.#packets.destroyed) return;
     if (this.#packetBytes > this.#maxBytes + SLACK_BYTES) {
       this.#reject(new RouteError(413, 'too-large', 'the packet is too large'));
-      this.#socket.destroy();
+      this.#packets.destroy();
     } else if (this.#chargeBudget(length)) {
       this.#chargedBytes += length;
     }
@@ -152,19 +150,13 @@ class MqttConnection {
   }
 
   /** Resolves with a CONNACK error code, or `undefined` on success. Never rejects. */
-  async authenticate(token: string | undefined): Promise<number | undefined> {
+  async authenticate(details: ConnectionDetails): Promise<number | undefined> {
     const { backend, callers } = this.#context;
-    const socket = this.#socket;
-    const { remoteAddress } = socket;
-    this.#request = connectionInfo({
-      token,
-      remoteAddress,
-      encrypted: socket instanceof TLSSocket,
-    });
+    this.#request = connectionInfo(details);
     try {
       const caller = await backend.admit(this.#request);
-      if (socket.destroyed || !callers.take(caller.sender)) return SERVER_UNAVAILABLE;
-      socket.on('close', () => callers.release(caller.sender));
+      if (this.#packets.destroyed || !callers.take(caller.sender)) return SERVER_UNAVAILABLE;
+      this.#packets.on('close', () => callers.release(caller.sender));
       this.#caller = caller;
     } catch (error) {
       return isTemporaryStatus(this.#reject(error).status) ? SERVER_UNAVAILABLE : NOT_AUTHORIZED;
@@ -230,7 +222,7 @@ class MqttConnection {
     if (this.#caller.reserve(bytes)) return true;
     if (!this.#hasFailed) this.#reject(new RouteError(503, 'overloaded', 'too much is pending'));
     this.#hasFailed = true;
-    this.#socket.destroy();
+    this.#packets.destroy();
     return false;
   }
 
@@ -257,7 +249,7 @@ class MqttConnection {
       const detail = 'only one stream is allowed per connection. Open another connection';
       throw new RouteError(400, 'limit-exceeded', detail);
     }
-    if (this.#socket.destroyed) return;
+    if (this.#packets.destroyed) return;
 
     const stream = { topic, ended: new AbortController() };
     this.#stream = stream;
