@@ -1,4 +1,4 @@
-// The topics and messages shared by server and client, as described in the README.
+// The topics and messages shared by server and client, as described in docs/reference.md.
 import type { Interest } from '@aepkit/binding';
 import type { Position } from '@aepkit/envelope';
 
