@@ -64,7 +64,10 @@ export function inTextsWith(hint: RegExp, ...finders: readonly Finder[]): Finder
   return (text, spend) => (hint.test(text) ? find(text, spend) : NOTHING);
 }
 
-/** Searches only the lines that match a cheap pattern, which spares most text a costly one. */
+/**
+ * Searches only the lines that match a cheap pattern, which spares most text a costly one. Unless
+ * it's there to prevent false positives, the hint must match wherever the finders can.
+ */
 export function onLinesWith(hint: Pattern, ...finders: readonly Finder[]): Finder {
   const search = compile(hint, 'g');
   const find = all(...finders);

@@ -2,7 +2,6 @@
 // only for a leak that a user really had.
 import { isProse } from './code.js';
 import {
-  all,
   certain,
   type Finder,
   inTextsWith,
@@ -166,8 +165,9 @@ export const PLACES: readonly Finder[] = [
     '@',
     certain(shape(`${URL_USER}(?!${PORT}|${SAME_AS_USER})${URL_PASSWORD}${HOST}`)),
     shape(`${URL_USER}(?=${SAME_AS_USER})${URL_PASSWORD}${HOST}`),
-    certain(all(shape(GO_DSN), shape(ORACLE_LOGIN))),
+    certain(shape(GO_DSN)),
   ),
+  certain(shape(ORACLE_LOGIN)),
   shape(PGPASS),
 
   onLinesWith(commandName(anyOf(...COMMANDS.map(([name]) => name))), ...COMMANDS.map(inCommand)),

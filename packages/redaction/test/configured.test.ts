@@ -7,6 +7,7 @@ import { example } from './examples.js';
 it.each([
   ['/work/kim/', '⟦/work/kim⟧/a ⟦\\work\\kim⟧ ⟦~kim⟧/a ⟦-work-kim⟧-a ⟦/work/kim⟧. mnt⟦/work/kim⟧'],
   ['/work/kim', '/work/kimberly /work/kim-lee /work/kim.lee -work-kimberly home-work-kim'],
+  ['/work/kim', '⟦work-kim⟧'],
   ['/work/kim//', '⟦/work/kim⟧/a'],
   ['D:\\work\\kim', '⟦D:\\work\\kim⟧\\a ⟦d:\\work\\kim⟧ ⟦D:/work/kim⟧/a ⟦D--work-kim⟧-a'],
   ['/work/zoë', '⟦/work/zoë⟧ ⟦/work/zoe\u0308⟧'],
@@ -16,6 +17,10 @@ it.each([
 ])('a home of %s is found in each spelling, and nowhere else: %s', (home, line) => {
   const { text, redacted } = example(line);
   expect(createRedactor({ homes: [home] }).text(text)).toBe(redacted('~'));
+});
+
+it('finds a home of three characters if secrets are listed too', () => {
+  expect(createRedactor({ homes: ['/home/al'], secretValues: ['blue'] }).text('~al')).toBe('~');
 });
 
 it.each<[RedactorOptions, string]>([
