@@ -21,6 +21,8 @@ const RUN_ELSEWHERE = {
   'packages/monitor/plugins/docs/core.md': 1,
   'packages/monitor/plugins/docs/live.md': 2,
   'packages/plugin/README.md': 3,
+  // apps/collector: reader
+  'packages/client/docs/reference.md': 1,
   // docs/examples/support-chat, and the README's first one in tools/scripts: walkthroughs
   'README.md': 2,
   'docs/kit/manager-approval.md': 4,
