@@ -154,7 +154,7 @@ export class LiveSettings implements SettingsControl {
       if (!(error instanceof AccessConfigError)) throw error;
       const message =
         error.code === 'token-required'
-          ? 'public-url needs a token. Run: aep access create-token'
+          ? 'public-url needs a token. Run: aep access create-token NAME --scope emit observe control'
           : 'public-url must be https URLs, such as https://aep.example';
       throw new ConfigError('invalid-value', 'public-url', undefined, message);
     }

@@ -98,7 +98,7 @@ export function explainFailure(outcome: Exclude<CommandOutcome, { type: 'accepte
   const reason = explainOutcome(outcome);
   if (outcome.type !== 'refused') return `${reason}. Check its terminal`;
   return outcome.code === 'unauthorized'
-    ? `${reason}. To create a token, use aep access create-token`
+    ? `${reason}. To create a token, run: aep access create-token NAME --scope observe control`
     : `${reason}. You can also use the agent's terminal`;
 }
 

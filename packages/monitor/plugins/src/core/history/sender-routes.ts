@@ -41,7 +41,7 @@ export function moveRoute(api: AddRoute, history: History, readPeople: () => Peo
       throw new RouteError(
         404,
         'unknown-sender',
-        'the destination token does not exist. Create it first with: aep access create-token',
+        'the destination token does not exist. Create it first with: aep access create-token NAME --scope emit',
       );
     }
     if (from === to) {
