@@ -55,8 +55,8 @@ interface Batch {
 export class InboundQueue {
   readonly #host: InboundHost;
   readonly #backlog: Backlog;
-  /** Events from a rejected batch, to be retried individually. */
-  readonly #isolated = new WeakSet<EventItem>();
+  /** For Events from a rejected batch: the most Events that their next batch may have. */
+  readonly #retryLimits = new WeakMap<EventItem, number>();
   /** Batches in flight, starting with the oldest uncommitted one. */
   readonly #batches: Batch[] = [];
   #uncommittedBytes = 0;
@@ -171,8 +171,8 @@ export class InboundQueue {
   #ingest(first: EventItem): void {
     const events = [first];
     let bytes = first.json.length;
-    const isAlone = isCommand(first.event.type) || this.#isolated.has(first);
-    const maxEvents = isAlone ? 1 : MAX_BATCH_EVENTS;
+    const limit = this.#retryLimits.get(first) ?? MAX_BATCH_EVENTS;
+    const maxEvents = isCommand(first.event.type) ? 1 : limit;
     while (events.length < maxEvents && bytes < MAX_BATCH_LENGTH) {
       const next = this.#backlog.decodeFirst();
       if (next?.type !== 'event' || isCommand(next.event.type)) break;
@@ -208,8 +208,12 @@ export class InboundQueue {
     if (isOverloaded && this.#canRetry(batch)) {
       this.#cancelRetry = after(backgroundTimers, OVERLOAD_RETRY_MS, () => void this.#offer(batch));
     } else if (isRefusal(error)) {
-      const retried = this.#retriableEvents(batch);
-      if (retried.size > 0) this.#requeue(batch, retried);
+      const taken = findTakenSession(batch, error);
+      const retried = this.#retriableEvents(batch, taken);
+      // With the culprit known, a commit for each Event would only outlast the sender's patience.
+      // Halving still bounds the work if there are many culprits.
+      const limit = taken === undefined ? 1 : Math.ceil(batch.events.length / 2);
+      if (retried.size > 0) this.#requeue(batch, retried, limit);
       for (const wire of batch.events) {
         if (!retried.has(wire)) this.#host.refuse(error, wire.event.id);
       }
@@ -234,20 +238,21 @@ export class InboundQueue {
 
   /**
    * The backend refuses a batch as a whole, but the peer sent separate messages, and one bad Event
-   * shouldn't fail the rest. An Event can be retried on its own, unless later ones from its session
-   * are already in flight.
+   * shouldn't fail the rest. An Event can be retried, unless its session is taken, or later ones
+   * from its session are already in flight.
    */
-  #retriableEvents(batch: Batch): ReadonlySet<EventItem> {
+  #retriableEvents(batch: Batch, taken: string | undefined): ReadonlySet<EventItem> {
     if (batch.events.length === 1) return new Set();
     const laterEvents = this.#batchesAfter(batch).flatMap(({ events }) => events);
-    const sessionsInFlight = new Set(laterEvents.map(({ event }) => event.session));
-    return new Set(batch.events.filter(({ event }) => !sessionsInFlight.has(event.session)));
+    const excluded = new Set(laterEvents.map(({ event }) => event.session));
+    if (taken !== undefined) excluded.add(taken);
+    return new Set(batch.events.filter(({ event }) => !excluded.has(event.session)));
   }
 
   /** Puts Events back at the front of the queue, followed by the pings that would confirm them. */
-  #requeue(batch: Batch, events: ReadonlySet<EventItem>): void {
+  #requeue(batch: Batch, events: ReadonlySet<EventItem>, limit: number): void {
     const pongs = [batch, ...this.#batchesAfter(batch)].flatMap((next) => next.pongs.splice(0));
-    for (const wire of events) this.#isolated.add(wire);
+    for (const wire of events) this.#retryLimits.set(wire, limit);
     this.#backlog.prepend([
       ...events,
       ...pongs.map(({ t }) => ({ type: 'frame', frame: { type: 'ping', t } }) as const),
@@ -273,4 +278,11 @@ export class InboundQueue {
     if (this.#offeredBatch === batch) this.#offeredBatch = undefined;
     this.wake();
   }
+}
+
+/** Returns the session that a refusal says belongs to another sender, if it names one. */
+function findTakenSession({ events }: Batch, { code, members }: RouteError): string | undefined {
+  const { index } = members;
+  if (code !== 'session-taken' || typeof index !== 'number') return undefined;
+  return events[index]?.event.session;
 }

@@ -119,6 +119,24 @@ describe('InboundQueue', () => {
     expect(peer.heard().slice(-2)).toMatchObject([{ cause: '2' }, { type: 'pong', t: 'p' }]);
   });
 
+  it("server refuses a taken session's Events together, and retries the rest in halves", async () => {
+    const peer = await slow();
+    const sessions = ['a', 'taken', 'b', 'taken', 'a', 'b'];
+    const events = sessions.map((session, id) => buildWire({ id: String(id), session }).json);
+    await peer.say(...events, PING('p'));
+    peer.batches[0]?.failed(new HubError('session-taken', 'taken', { index: 1 }));
+    await settle();
+    expect(peer.batches.slice(1).map(({ ids }) => ids)).toEqual([['0', '2', '4'], ['5']]);
+
+    for (const batch of peer.batches.slice(1)) batch.kept();
+    await settle();
+    expect(peer.heard()).toMatchObject([
+      { code: 'session-taken', cause: '1' },
+      { code: 'session-taken', cause: '3' },
+      { type: 'pong', t: 'p' },
+    ]);
+  });
+
   it('server limits the number and size of Events in a batch', async () => {
     const peer = await slow();
     await peer.say(...Array.from({ length: 1_500 }, (_, i) => event(String(i))));

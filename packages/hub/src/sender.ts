@@ -54,7 +54,7 @@ export function sessionTakenError(
   const index = events.findIndex(({ event }) => takenSessions.has(event.session));
   return new HubError(
     'session-taken',
-    'the session belongs to another sender, since commands address sessions by name alone. Give each session a unique name, such as a UUID, or use the token that started it. On a monitor, its owner can move it with: aep access move',
+    'the session belongs to another sender, since commands address sessions by name alone. Give each session a unique name, such as a UUID, or use the token that started it. On a monitor, its owner can run aep access move to hand it over',
     { index: Math.max(0, index), sessions },
   );
 }
