@@ -30,6 +30,7 @@ describe('aep tail FILE', () => {
   it.each([
     [['tail', STORE], {}],
     [['tail', 'postgres://db/events?password=tiger42'], {}],
+    [['tail', 'jdbc:postgres://db/events?sslpassword=tiger42'], {}],
     [['tail', `--url=${STORE}`], {}],
     [['tail'], { AEP_URL: STORE }],
     [['validate', STORE], {}],
