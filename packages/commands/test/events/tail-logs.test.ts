@@ -34,6 +34,7 @@ describe('aep tail FILE', () => {
     [['tail', `--url=${STORE}`], {}],
     [['tail'], { AEP_URL: STORE }],
     [['validate', STORE], {}],
+    [['validate', 'postgres://a/tiger42@db/events'], {}],
   ])("%j refuses a database's URL without printing its password", async (args, env) => {
     await using home = await tempDir();
     const { code, stdout, stderr } = await aepIn(home.path).run(args, { env });
