@@ -1,7 +1,7 @@
 import { type Connection, RouteError } from '@aepkit/binding';
 import { type EventItem, isCommand } from '@aepkit/envelope';
 import { batchFor } from '@aepkit/envelope/internal';
-import { after, backgroundTimers, jsonWeight } from '@aepkit/utils';
+import { after, backgroundTimers, jsonWeight, own } from '@aepkit/utils';
 
 import { Backlog, type InboundMessage, MESSAGE_OVERHEAD_BYTES } from './backlog.js';
 import type { ResolvedBindingOptions } from './binding-options.js';
@@ -55,8 +55,8 @@ interface Batch {
 export class InboundQueue {
   readonly #host: InboundHost;
   readonly #backlog: Backlog;
-  /** For Events from a rejected batch: the most Events that their next batch may have. */
-  readonly #retryLimits = new WeakMap<EventItem, number>();
+  /** Events from a rejected batch, to be retried individually. */
+  readonly #isolated = new WeakSet<EventItem>();
   /** Batches in flight, starting with the oldest uncommitted one. */
   readonly #batches: Batch[] = [];
   #uncommittedBytes = 0;
@@ -171,8 +171,8 @@ export class InboundQueue {
   #ingest(first: EventItem): void {
     const events = [first];
     let bytes = first.json.length;
-    const limit = this.#retryLimits.get(first) ?? MAX_BATCH_EVENTS;
-    const maxEvents = isCommand(first.event.type) ? 1 : limit;
+    const isAlone = isCommand(first.event.type) || this.#isolated.has(first);
+    const maxEvents = isAlone ? 1 : MAX_BATCH_EVENTS;
     while (events.length < maxEvents && bytes < MAX_BATCH_LENGTH) {
       const next = this.#backlog.decodeFirst();
       if (next?.type !== 'event' || isCommand(next.event.type)) break;
@@ -208,12 +208,11 @@ export class InboundQueue {
     if (isOverloaded && this.#canRetry(batch)) {
       this.#cancelRetry = after(backgroundTimers, OVERLOAD_RETRY_MS, () => void this.#offer(batch));
     } else if (isRefusal(error)) {
-      const taken = findTakenSession(batch, error);
-      const retried = this.#retriableEvents(batch, taken);
-      // With the culprit known, a commit for each Event would only outlast the sender's patience.
-      // Halving still bounds the work if there are many culprits.
-      const limit = taken === undefined ? 1 : Math.ceil(batch.events.length / 2);
-      if (retried.size > 0) this.#requeue(batch, retried, limit);
+      const culprits = findTakenEvents(batch, error);
+      const retried = this.#retriableEvents(batch, culprits);
+      // Isolating costs a commit for each Event, which can outlast the sender's timeout.
+      if (culprits.size === 0) for (const wire of retried) this.#isolated.add(wire);
+      if (retried.size > 0) this.#requeue(batch, retried);
       for (const wire of batch.events) {
         if (!retried.has(wire)) this.#host.refuse(error, wire.event.id);
       }
@@ -238,21 +237,23 @@ export class InboundQueue {
 
   /**
    * The backend refuses a batch as a whole, but the peer sent separate messages, and one bad Event
-   * shouldn't fail the rest. An Event can be retried, unless its session is taken, or later ones
+   * shouldn't fail the rest. An Event can be retried unless it's known to be bad, or later ones
    * from its session are already in flight.
    */
-  #retriableEvents(batch: Batch, taken: string | undefined): ReadonlySet<EventItem> {
+  #retriableEvents(batch: Batch, culprits: ReadonlySet<EventItem>): ReadonlySet<EventItem> {
     if (batch.events.length === 1) return new Set();
     const laterEvents = this.#batchesAfter(batch).flatMap(({ events }) => events);
-    const excluded = new Set(laterEvents.map(({ event }) => event.session));
-    if (taken !== undefined) excluded.add(taken);
-    return new Set(batch.events.filter(({ event }) => !excluded.has(event.session)));
+    const sessionsInFlight = new Set(laterEvents.map(({ event }) => event.session));
+    return new Set(
+      batch.events.filter(
+        (wire) => !culprits.has(wire) && !sessionsInFlight.has(wire.event.session),
+      ),
+    );
   }
 
   /** Puts Events back at the front of the queue, followed by the pings that would confirm them. */
-  #requeue(batch: Batch, events: ReadonlySet<EventItem>, limit: number): void {
+  #requeue(batch: Batch, events: ReadonlySet<EventItem>): void {
     const pongs = [batch, ...this.#batchesAfter(batch)].flatMap((next) => next.pongs.splice(0));
-    for (const wire of events) this.#retryLimits.set(wire, limit);
     this.#backlog.prepend([
       ...events,
       ...pongs.map(({ t }) => ({ type: 'frame', frame: { type: 'ping', t } }) as const),
@@ -280,9 +281,12 @@ export class InboundQueue {
   }
 }
 
-/** Returns the session that a refusal says belongs to another sender, if it names one. */
-function findTakenSession({ events }: Batch, { code, members }: RouteError): string | undefined {
-  const { index } = members;
-  if (code !== 'session-taken' || typeof index !== 'number') return undefined;
-  return events[index]?.event.session;
+/**
+ * Returns the Events of the sessions that a hub says belong to other senders. Those without a `seq`
+ * are left to the hub, since it lets some of them through.
+ */
+function findTakenEvents({ events }: Batch, error: RouteError): ReadonlySet<EventItem> {
+  const sessions = own(error.cause, 'sessions');
+  const taken = new Set<unknown>(Array.isArray(sessions) ? sessions : []);
+  return new Set(events.filter(({ event }) => event.seq !== undefined && taken.has(event.session)));
 }

@@ -119,20 +119,21 @@ describe('InboundQueue', () => {
     expect(peer.heard().slice(-2)).toMatchObject([{ cause: '2' }, { type: 'pong', t: 'p' }]);
   });
 
-  it("server refuses a taken session's Events together, and retries the rest in halves", async () => {
+  it('server refuses the Events of taken sessions at once, and retries the rest together', async () => {
     const peer = await slow();
-    const sessions = ['a', 'taken', 'b', 'taken', 'a', 'b'];
+    const sessions = ['a', 'x', 'b', 'y', 'a', 'x'];
     const events = sessions.map((session, id) => buildWire({ id: String(id), session }).json);
-    await peer.say(...events, PING('p'));
-    peer.batches[0]?.failed(new HubError('session-taken', 'taken', { index: 1 }));
+    const { event: routed } = buildWire({ id: 'routed', session: 'x' });
+    const exempt = { ...routed, type: 'attention.routed', seq: undefined };
+    await peer.say(...events, JSON.stringify(exempt), PING('p'));
+    peer.batches[0]?.failed(new HubError('session-taken', 'taken', { sessions: ['x', 'y'] }));
     await settle();
-    expect(peer.batches.slice(1).map(({ ids }) => ids)).toEqual([['0', '2', '4'], ['5']]);
+    expect(peer.batches.slice(1).map(({ ids }) => ids)).toEqual([['0', '2', '4', 'routed']]);
 
-    for (const batch of peer.batches.slice(1)) batch.kept();
+    peer.batches[1]?.kept();
     await settle();
     expect(peer.heard()).toMatchObject([
-      { code: 'session-taken', cause: '1' },
-      { code: 'session-taken', cause: '3' },
+      ...['1', '3', '5'].map((cause) => ({ code: 'session-taken', cause })),
       { type: 'pong', t: 'p' },
     ]);
   });

@@ -20,12 +20,16 @@ export function toRouteError(error: unknown): unknown {
   return error instanceof AccessError ? fromAccess(error) : error;
 }
 
-function fromHub({ status, code, detail, index, refusal, cause }: HubError): RouteError {
+function fromHub(error: HubError): RouteError {
+  const { status, code, detail, index, refusal, cause } = error;
   if (refusal !== undefined) return new RouteError(status, refusal.code, refusal.detail);
   // The hub sees only accepted tokens, so its `unauthorized` means a missing permission.
   const kind = code === 'unauthorized' ? 'forbidden' : code;
   const path = cause instanceof FilterError ? cause.path : undefined;
-  return new RouteError(status, kind, detail, { members: defined({ index, code, path }) });
+  const members = defined({ index, code, path });
+  // The WebSocket reads `sessions` from the cause. As a member, that list would bloat responses.
+  const options = code === 'session-taken' ? { members, cause: error } : { members };
+  return new RouteError(status, kind, detail, options);
 }
 
 function fromAccess({ status, code, message, wwwAuthenticate, caller }: AccessError): RouteError {

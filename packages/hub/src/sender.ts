@@ -45,10 +45,13 @@ export function findWrittenSessions(events: readonly WireEvent[], sender: Sender
 /**
  * Returns the HubError `session-taken`, which a log uses to reject a batch. It doesn't name the
  * other sender, because the caller may not be allowed to know.
+ *
+ * @param sessions all of the batch's sessions that belong to other senders
+ * @param events the whole batch. An emitter drops the session of the Event that the error points to
  */
 export function sessionTakenError(
   sessions: readonly string[],
-  events: readonly WireEvent[] = [],
+  events: readonly WireEvent[],
 ): HubError {
   const takenSessions = new Set<string | undefined>(sessions);
   const index = events.findIndex(({ event }) => takenSessions.has(event.session));
