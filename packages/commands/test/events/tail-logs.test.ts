@@ -33,7 +33,9 @@ describe('aep tail FILE', () => {
     [['tail', 'jdbc:postgres://db/events?sslpassword=tiger42'], {}],
     [['tail', `--url=${STORE}`], {}],
     [['tail'], { AEP_URL: STORE }],
+    [['tail'], { AEP_URL: 'postgres://db/events?password=a@tiger42' }],
     [['validate', STORE], {}],
+    [['validate', 'postgres://db/events?password=a@tiger42'], {}],
     [['validate', 'postgres://a/tiger42@db/events'], {}],
   ])("%j refuses a database's URL without printing its password", async (args, env) => {
     await using home = await tempDir();
