@@ -34,6 +34,7 @@ describe('aep tail FILE', () => {
     [['tail', `--url=${STORE}`], {}],
     [['tail'], { AEP_URL: STORE }],
     [['tail'], { AEP_URL: 'postgres://db/events?password=a@tiger42' }],
+    [['tail', '--count', 'postgres://db/events?password=tiger42'], {}],
     [['validate', STORE], {}],
     [['validate', 'postgres://db/events?password=a@tiger42'], {}],
     [['validate', 'postgres://a/tiger42@db/events'], {}],
