@@ -25,7 +25,9 @@ export function sanitizeLine(text: string, maxLength: number): string {
 /** Hides the user and password of a URL in a message, such as one that quotes an argument. */
 export function hideUserInfo(message: string): string {
   // A database's URL can have its password in the query. That goes first, as it may contain an `@`.
-  return message.replaceAll(/(?<=password=)[^&\s]+/gi, '***').replaceAll(/:\/\/.*@/g, '://***@');
+  return message
+    .replaceAll(/(?<=password=)[^&\s]*[^&\s'.]/gi, '***')
+    .replaceAll(/:\/\/.*@/g, '://***@');
 }
 
 /** Quotes a word for sh, bash, zsh and fish, if necessary. */
