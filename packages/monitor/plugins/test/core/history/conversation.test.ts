@@ -445,3 +445,22 @@ it("a turn's duration leaves out the time that it waited for a person", async ()
   const wholeMs = START + 130_000 - (items[0]?.time ?? 0);
   expect(items.at(-1)).toMatchObject({ kind: 'end', ms: wholeMs - 100_000 });
 });
+
+it('a link to an Event of a call that waited for permission leads to that call', async () => {
+  const { add, read } = await startSession('linked');
+  const id = '01ARZ3NDEKTSV4RRFFQ69G5FZZ';
+  await add(
+    say("I'll build it"),
+    ask('Bash', { command: 'make' }),
+    ['attention.requested', { kind: 'permission', prompt: 'make' }, { id, cause: 'linked-3' }],
+    ['attention.answered', { answer: { option: 'allow' }, via: 'oob' }, { subject: id }],
+    ['attention.resolved', { resolution: 'answered' }, { subject: id }],
+    done('Bash'),
+  );
+  const follow = async (seq: number) => (await read({ at: `linked-${seq}`, lead: 0 }))[0];
+  expect(await Promise.all([2, 3, 7].map(follow))).toEqual([
+    "text: I'll build it",
+    'call: make (you allowed)',
+    'call: make (you allowed)',
+  ]);
+});

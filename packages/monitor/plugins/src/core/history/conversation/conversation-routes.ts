@@ -23,8 +23,6 @@ import { readTodos } from './todo-lists.js';
 const MAX_WINDOW_CHARS = 8_000_000;
 /** Exports truncate each diff, so that a lockfile doesn't bury the rest. */
 const EXPORTED_CHANGES = { from: 0, count: 1000, lines: 400 };
-/** How many calls before an Event are searched for the one that it belongs to. */
-const TARGET_CALLS = 5000;
 
 export function conversationRoutes(api: AddRoute, history: CatalogReader): void {
   const openSession = createSessionOpener(history);
@@ -98,16 +96,9 @@ async function locateEvent(
   const stored = await findEvent(history, sessionId, event);
   if (stored === undefined) throw unknownEvent();
 
-  const time = Date.parse(stored.event.time);
-  const calls = await history.rows('calls', {
-    sessionId,
-    until: time + 1,
-    order: 'descending',
-    limit: TARGET_CALLS,
-    columns: ['number', 'startEvent', 'endEvent'],
-  });
-  const call = calls.find(({ startEvent, endEvent }) => startEvent === event || endEvent === event);
-  return { event, time, call: call?.number };
+  // Don't search by time: a call's start moves past any wait for permission.
+  const [call] = await history.rows('calls', { sessionId, event, columns: ['number'], limit: 1 });
+  return { event, time: Date.parse(stored.event.time), call: call?.number };
 }
 
 /**
