@@ -16,16 +16,23 @@ async function subscribe(hub: Hub, request: Partial<SubscribeRequest>, principal
   const cursors: string[] = [];
   /** How many Events had been written at each gap. */
   const gaps: number[] = [];
+  /** How many Events had been written at each cursor. */
+  const places = new Map<string, number>();
   const sink: TestSink = Object.assign(new TestSink(), {
-    cursor: (cursor: string) => cursors.push(cursor),
+    cursor(cursor: string) {
+      cursors.push(cursor);
+      places.set(cursor, sink.events.length);
+    },
     gap() {
       cursors.push('');
       gaps.push(sink.events.length);
     },
   });
-  hub.connect({ sink, principal }).subscribe({ id: 's', ...request });
+  const connection = hub.connect({ sink, principal });
+  connection.subscribe({ id: 's', ...request });
   await settle();
-  return { sink, cursors, gaps, sessions: () => sink.events.map(({ event }) => event.session) };
+  const sessions = () => sink.events.map(({ event }) => event.session);
+  return { connection, sink, cursors, gaps, places, sessions };
 }
 
 const withoutCheckpoints = (cursors: string[]) => cursors.filter((each) => !each.includes('~'));
@@ -237,7 +244,91 @@ it('a slow consumer gets no cursor past its queue, and is disconnected instead o
   ]);
 });
 
-it('a catch-up that breaks off continues where it was', async () => {
+/** Checks that each cursor resumes exactly where it came, and returns those places. */
+async function checkPlaces(hub: Hub, consumer: Awaited<ReturnType<typeof subscribe>>) {
+  for (const [cursor, count] of consumer.places) {
+    const resumed = await subscribe(hub, { cursor });
+    await settle(50);
+    expect(resumed.sessions()).toEqual(consumer.sessions().slice(count));
+  }
+  return [...consumer.places.values()];
+}
+
+/** Plays each group of steps in a second of its own. */
+async function playSeconds(hub: Hub, ...seconds: string[]) {
+  for (const steps of seconds) {
+    await play(hub, steps);
+    await fakeClock().advance(1000);
+  }
+}
+
+it('a consumer whose queue never empties gets each cursor in its place', async () => {
+  fakeClock();
+  const hub = createHub();
+  const consumer = await subscribe(hub, { cursor: '' });
+  consumer.sink.room = 0;
+  await playSeconds(hub, 'a', 'bc', 'd', 'ef');
+  await play(hub, 'g');
+  consumer.sink.drain(Infinity);
+  await settle();
+  expect(await checkPlaces(hub, consumer)).toEqual([0, 1, 3, 4, 6, 7]);
+});
+
+it('queued cursors outlast the end of another subscription', async () => {
+  fakeClock();
+  const hub = createHub();
+  const consumer = await subscribe(hub, { cursor: '' });
+  consumer.connection.subscribe({ id: 'other' });
+  consumer.sink.room = 0;
+  await playSeconds(hub, 'ab', 'cd');
+  consumer.connection.unsubscribe('other');
+  consumer.sink.drain(Infinity);
+  await settle();
+  expect(await checkPlaces(hub, consumer)).toEqual([0, 2, 4]);
+});
+
+it("cursors don't pile up for a stalled consumer that nothing matches", async () => {
+  fakeClock();
+  const hub = createHub();
+  const { sink, cursors } = await subscribe(hub, {
+    cursor: '',
+    filter: { value: { session: 'a' } },
+  });
+  sink.room = 0;
+  await playSeconds(hub, ...'abcdefgh');
+  sink.drain(Infinity);
+  await settle();
+  expect(cursors.map((cursor) => cursor.split(':')[1])).toEqual(['0', '1', '8']);
+});
+
+it('a catch-up has checkpoints in place of the cursors that were queued', async () => {
+  fakeClock();
+  const hub = createHub({ maxQueuedBytes: 1500, replayWriteBytes: 1 });
+  const consumer = await subscribe(hub, { cursor: '' });
+  consumer.sink.room = 0;
+  await play(hub, 'a');
+  // Behind a replay, a queue that overflows is read from the log instead.
+  consumer.connection.subscribe({ id: 'other', live: false, filter: { value: { type: 'no.*' } } });
+  await playSeconds(hub, ...'bcdefghij');
+  consumer.sink.drain(Infinity);
+  await settle(50);
+  expect(consumer.cursors.filter((cursor) => cursor.includes('~'))).toHaveLength(8);
+  expect(await checkPlaces(hub, consumer)).toEqual([0, 2, 3, 4, 5, 6, 7, 8, 9, 10]);
+});
+
+it("no cursor passes a loss that its consumer hasn't been told of", async () => {
+  fakeClock();
+  const hub = createHub({ maxQueuedBytes: 1500, replayWriteBytes: 1 });
+  const { sink, cursors } = await subscribe(hub, { cursor: '' });
+  sink.room = 0;
+  await playSeconds(hub, 'a', '!', 'bcdefg', '!', 'h');
+  sink.drain(Infinity);
+  await settle(50);
+  const offsets = cursors.map((cursor) => /\d*$/.exec(cursor)![0] || 'gap');
+  expect(offsets.join(' ')).toBe('0 1 gap 2 3 4 5 6 7 8 gap 9 10');
+});
+
+it('a replay that breaks off continues where it was', async () => {
   const hub = createHub({ replayWriteBytes: 1 });
   const cursor = await takeCursor(hub);
   for (const session of 'abc') await emit(hub, session);

@@ -13,6 +13,11 @@ export class Fifo<T> {
     return this.#older.at(-1) ?? this.#newer[0];
   }
 
+  /** The newest item. */
+  get last(): T | undefined {
+    return this.#newer.at(-1) ?? this.#older[0];
+  }
+
   push(item: T): void {
     this.#newer.push(item);
   }

@@ -1,8 +1,8 @@
 import type { WireEvent } from '@aepkit/envelope';
-import { buildWire } from '@aepkit/testkit';
+import { buildWire, tick } from '@aepkit/testkit';
 import { expect, it } from 'vitest';
 
-import { Subscription } from '../../src/resume/subscription.js';
+import { type SubscribeOptions, Subscription } from '../../src/resume/subscription.js';
 
 class Scripted extends Subscription {
   /** Plays one connection that is cut, and returns the cursor that it asked for. */
@@ -49,4 +49,40 @@ it('a subscription takes a new Event without a position, though its last one is 
     ids.push(id);
   }
   expect(ids).toEqual(['evicted', 'new']);
+});
+
+/** Starts as a real subscription does, with a memory of two ids. */
+class Forgetful extends Scripted {
+  readonly stats = this.counts;
+
+  constructor(options: SubscribeOptions) {
+    super({ ...options, maxSeen: 2 });
+    this.start();
+  }
+}
+
+const saved = { source: first!.event.source, session: first!.event.session!, epoch: 0, seq: 1 };
+const positions = { load: () => [saved], save: () => undefined };
+
+it('a first subscription to everything gets a late Event, however many came before it', () => {
+  const subscription = new Forgetful({ from: 'all' });
+  subscription.play(...[1, 2, 3, 4, 0].map((seq) => buildWire({ seq })));
+  expect(subscription.stats).toMatchObject({ events: 5, duplicates: 0 });
+});
+
+it('saved positions skip the Events of a replay, but not a late one that follows it', async () => {
+  const subscription = new Forgetful({ from: 'all', positions });
+  await tick();
+  subscription.play(second!, 'end', first!);
+  expect(subscription.stats).toMatchObject({ events: 1, duplicates: 1 });
+});
+
+it.each([
+  ['ignores the checkpoints of its replay', ['c~1', second!], ''],
+  ["uses a catch-up's checkpoints", [second!, 'c', third!, 'd~3'], 'd~3'],
+])('a subscription that starts from saved positions %s', async (_, messages, cursor) => {
+  const subscription = new Forgetful({ from: 'all', positions });
+  await tick();
+  subscription.play(...messages);
+  expect(subscription.play()).toBe(cursor);
 });
