@@ -31,14 +31,14 @@ it("the reader in the client's reference continues where it was killed", async (
   }
   const readState = async () => JSON.parse(await readFile(folder.file('state.json'), 'utf8'));
 
-  // One at a time, so that `save` gets each session alone and has to merge them.
+  // One at a time, so that `save` gets each session alone and must keep the other.
   const first = launchReader();
   for (const [index, session] of ['a', 'b'].entries()) {
     await post(url, [event(session, 0)], AUTHORIZATION);
     await first.output(new RegExp(`${session}0`));
     await vi.waitFor(async () => {
       const { positions, cursor } = await readState();
-      expect([Object.keys(positions).length, typeof cursor]).toEqual([index + 1, 'string']);
+      expect([positions.length, typeof cursor]).toEqual([index + 1, 'string']);
     }, 10_000);
   }
   expect(await first.stop('SIGKILL')).toMatchObject({ stdout: 'a0\nb0\n', stderr: '' });

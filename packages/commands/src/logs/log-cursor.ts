@@ -2,6 +2,8 @@ import type { FollowItem, JsonlFollower, JsonlPosition } from '@aepkit/binding-j
 import { isJsonlPosition } from '@aepkit/binding-jsonl/internal';
 import { isObject, serial } from '@aepkit/utils';
 
+import { SaveTimer } from '../save-timer.js';
+
 /** Positions keyed by log path, relative to the followed folder. */
 export type LogPositions = Readonly<Record<string, JsonlPosition>>;
 
@@ -18,17 +20,12 @@ export function isLogPositions(value: unknown): value is LogPositions {
   return isObject(value) && Object.values(value).every(isJsonlPosition);
 }
 
-const SAVE_DELAY_MS = 250;
-/** Saving costs more with many logs, so the delay grows by a millisecond for this many of them. */
-const LOGS_PER_MS = 10;
-
 /** Tracks how far the caller has read in each log, and saves the positions periodically. */
 export class LogCursor {
   readonly positions: Map<string, JsonlPosition>;
   readonly #store: LogPositionStore | undefined;
   readonly #enqueue = serial();
-  #timer: NodeJS.Timeout | undefined;
-  #failure: Error | undefined;
+  readonly #timer = new SaveTimer(() => this.#save());
   /**
    * Copies the position of the open log to `positions`. That is slower than reading a line, so only
    * `save` calls it.
@@ -56,8 +53,7 @@ export class LogCursor {
         this.#recordPosition = undefined;
         yield item;
         this.#recordPosition = recordPosition;
-        if (this.#failure !== undefined) throw this.#failure;
-        this.#timer ??= this.#saveLater();
+        this.#timer.schedule(this.positions.size);
       }
     } finally {
       this.#recordPosition = undefined;
@@ -65,22 +61,15 @@ export class LogCursor {
     }
   }
 
-  async save(): Promise<void> {
-    clearTimeout(this.#timer);
-    this.#timer = undefined;
+  save(): Promise<void> {
+    return this.#timer.saveNow();
+  }
+
+  async #save(): Promise<void> {
     this.#recordPosition?.();
 
     const store = this.#store;
     if (store === undefined || this.positions.size === 0) return;
     await this.#enqueue(() => store.save(Object.fromEntries(this.positions)));
-  }
-
-  #saveLater(): NodeJS.Timeout {
-    const waitMs = SAVE_DELAY_MS + this.positions.size / LOGS_PER_MS;
-    return setTimeout(() => {
-      this.save().catch((error: unknown) => {
-        this.#failure = error as Error;
-      });
-    }, waitMs);
   }
 }
