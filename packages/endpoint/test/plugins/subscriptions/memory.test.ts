@@ -1,7 +1,7 @@
 import { memoryLog } from '@aepkit/hub';
 import { ReplayBuffer } from '@aepkit/replay-buffer';
 import { buildSession, buildWire } from '@aepkit/testkit';
-import { expect, it, vi } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 
 import { serve, take } from './support.js';
 
@@ -53,6 +53,33 @@ it.each([0, 3])(
     expect(await replay('earliest', { filter })).toEqual(['a', 'a', 'a']);
   },
 );
+
+/** Returns the cursor of a worker that stops after the first Event left in a full log. */
+async function stopInBacklog() {
+  const log = memoryLog(new ReplayBuffer({ perSession: 4 }));
+  const { subscribe, replay } = await serve(log);
+  const events = buildSession(8, { session: 'a' });
+  await log.append(events.slice(0, 6));
+  const [first] = await take(subscribe({ from: 'all' }), 1);
+  const overtake = () => log.append(events.slice(6));
+  return { cursor: first!.delivery!.cursor!, replay, overtake };
+}
+
+describe.each([
+  ['a cursor', (cursor: string) => cursor],
+  ['an older cursor with a ~ part', (cursor: string) => cursor.replace(/^(\d+)@/, '$1~6@')],
+])('%s from the middle of a backlog', (_, toSaved) => {
+  it('gets a gap if retention has passed it in the meantime [S-098]', async () => {
+    const { cursor, replay, overtake } = await stopInBacklog();
+    await overtake();
+    expect(await replay(toSaved(cursor))).toEqual(['gap', 'a', 'a', 'a', 'a']);
+  });
+
+  it('resumes without a gap for what was gone before the first start', async () => {
+    const { cursor, replay } = await stopInBacklog();
+    expect(await replay(toSaved(cursor))).toEqual(['a', 'a', 'a']);
+  });
+});
 
 it("a cursor moves past the Events that a token can't see", async () => {
   const log = memoryLog();
