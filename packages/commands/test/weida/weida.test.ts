@@ -70,6 +70,11 @@ it('aep weida sub --queue prints an accepted message', async () => {
   ).toEqual({ path: '/orders', topic: 'eu', payload: '7' });
 });
 
+it('aep weida serve says how many queued messages it loses at Ctrl-C', async () => {
+  await weida('request', ['/orders', '7']);
+  expect((await server.stop('SIGINT')).stderr).toContain('lost 1 message in /orders');
+});
+
 it('aep weida serve removes its socket at Ctrl-C, and a request then says what to do', async () => {
   expect([(await server.stop('SIGINT')).code, existsSync(socket)]).toEqual([0, false]);
   expect(await weida('request', ['/echo', 'hello'])).toMatchObject({
