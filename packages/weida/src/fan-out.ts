@@ -1,13 +1,12 @@
 // Streams one payload to several subscribers, at the pace of the slowest. weida §9.5 would rather
 // drop whoever falls behind, but a file can be read faster than anyone receives it (NOTE-30).
-import { Readable } from 'node:stream';
 import { setImmediate } from 'node:timers/promises';
 
 import { after, serial, systemTimers } from '@aepkit/utils';
 
 import type { Client } from './endpoints.js';
 import { toWeidaError, WeidaError } from './errors.js';
-import { type OutgoingMessage, splitIntoPieces } from './payload.js';
+import { closeSource, type OutgoingMessage, splitIntoPieces } from './payload.js';
 import type { Next, Stream } from './transport/stream.js';
 import { Cancellation, Condition } from './waiting.js';
 
@@ -69,8 +68,8 @@ export async function fanOut(
     for (const copy of copies) copy.drop();
     throw toWeidaError(error);
   }
-  // Any other source can't be interrupted, so `copyPieces` closes it when it next yields.
-  if (isAbandoned() && body instanceof Readable) body.destroy();
+  // Only a Node.js stream can be interrupted. `copyPieces` closes any other when it next yields.
+  if (isAbandoned()) closeSource(body);
   for (const copy of copies) copy.write(new Uint8Array(), 'fin');
   await changed.until(() => copies.every((copy) => copy.isIdle || copy.isDropped));
   return copies.filter((copy) => copy.isDropped).map((copy) => copy.client);

@@ -7,6 +7,7 @@ import { noop, WeidaError } from './errors.js';
 import { fanOut, type Recipient } from './fan-out.js';
 import { SequenceCounter, sequenceScope } from './ordering.js';
 import {
+  closeOnFailure,
   encodeHead,
   isStreamed,
   type Metadata,
@@ -135,30 +136,12 @@ export class Publisher {
    * `invalid-argument` if the message is invalid, or `shutdown` if the publisher is closed
    * @throws RangeError if `maxWaitMs` is invalid
    */
-  async stream(
+  stream(
     topic: string,
     source: AsyncIterable<string | Uint8Array>,
     options: StreamOptions = {},
   ): Promise<StreamResult> {
-    const { header, body } = toOutgoing(this.#path, source, { ...options, topic });
-    const maxWaitMs = checkDuration('maxWaitMs', options.maxWaitMs ?? DEFAULT_MAX_WAIT_MS);
-    const copies = this.#createCopies(header);
-    // A frozen subscriber never frees a stream, and would otherwise delay every message.
-    const recipients = copies.filter(
-      (copy) =>
-        fitsPeer(copy) && (copy.client.session.link.canOpen || !this.#laggards.has(copy.client)),
-    );
-    const { idleTimeoutMs } = this.#endpoints.settings;
-    let delivered = 0;
-    try {
-      const dropped = await fanOut(recipients, body, { maxWaitMs, idleTimeoutMs });
-      for (const { client } of recipients) this.#laggards.delete(client);
-      for (const client of dropped) this.#laggards.add(client);
-      delivered = recipients.length - dropped.length;
-      return { delivered, dropped: copies.length - delivered };
-    } finally {
-      this.#dropped += copies.length - delivered;
-    }
+    return closeOnFailure(source, this.#stream(topic, source, options));
   }
 
   /**
@@ -186,6 +169,28 @@ export class Publisher {
     this.#isClosed = true;
     this.#unregister();
     for (const client of this.#unsent.keys()) this.#flushUnsent(client);
+  }
+
+  async #stream(topic: string, source: Payload, options: StreamOptions): Promise<StreamResult> {
+    const { header, body } = toOutgoing(this.#path, source, { ...options, topic });
+    const maxWaitMs = checkDuration('maxWaitMs', options.maxWaitMs ?? DEFAULT_MAX_WAIT_MS);
+    const copies = this.#createCopies(header);
+    // A frozen subscriber never frees a stream, and would otherwise delay every message.
+    const recipients = copies.filter(
+      (copy) =>
+        fitsPeer(copy) && (copy.client.session.link.canOpen || !this.#laggards.has(copy.client)),
+    );
+    const { idleTimeoutMs } = this.#endpoints.settings;
+    let delivered = 0;
+    try {
+      const dropped = await fanOut(recipients, body, { maxWaitMs, idleTimeoutMs });
+      for (const { client } of recipients) this.#laggards.delete(client);
+      for (const client of dropped) this.#laggards.add(client);
+      delivered = recipients.length - dropped.length;
+      return { delivered, dropped: copies.length - delivered };
+    } finally {
+      this.#dropped += copies.length - delivered;
+    }
   }
 
   #reportDrop(copies: readonly Copy[]): void {

@@ -4,7 +4,14 @@ import { ERROR_CODE } from '@aepkit/weida-codec';
 import { NO_REPLY } from './dispatch.js';
 import { toError, toWeidaError, type WeidaError, type WeidaErrorCode } from './errors.js';
 import { Message } from './message.js';
-import { encodeHead, type Metadata, type Payload, toOutgoing, writeTransfer } from './payload.js';
+import {
+  closeOnFailure,
+  encodeHead,
+  type Metadata,
+  type Payload,
+  toOutgoing,
+  writeTransfer,
+} from './payload.js';
 import type { ReportOptions } from './reports.js';
 import { respond, type Transfer } from './session.js';
 import { reportError } from './warnings.js';
@@ -45,7 +52,6 @@ export class IncomingRequest extends Message {
  * `maxLocalStreams` until then.
  */
 export async function handleRequest(transfer: Transfer, handler: RequestHandler): Promise<void> {
-  const { session, stream } = transfer;
   const request = new IncomingRequest(transfer);
   try {
     const payload = await handler(request);
@@ -55,13 +61,9 @@ export async function handleRequest(transfer: Transfer, handler: RequestHandler)
       respond(transfer, NO_REPLY);
       return;
     }
-    // A reply has no path, because it uses the stream of its request.
-    const { header, body } = toOutgoing(undefined, payload, request.replyHeader);
-    const { replyReport } = request;
-    const reportFields = replyReport && session.reports.requestWithTimeout(replyReport, stream);
-    await writeTransfer(stream, encodeHead({ ...header, ...reportFields }, session.agreed), body);
+    await closeOnFailure(payload, writeReply(transfer, request, payload));
     // Discard any part of the request that the handler has not read.
-    stream.stop();
+    transfer.stream.stop();
   } catch (cause) {
     const error = toWeidaError(cause);
     const isHandlersFault = !request.isCutShort && !hasRequesterLeft(transfer, error);
@@ -69,6 +71,18 @@ export async function handleRequest(transfer: Transfer, handler: RequestHandler)
   } finally {
     if (transfer.header.report !== undefined) void request.endReport();
   }
+}
+
+async function writeReply(
+  { session, stream }: Transfer,
+  request: IncomingRequest,
+  payload: Payload,
+): Promise<void> {
+  // A reply has no path, because it uses the stream of its request.
+  const { header, body } = toOutgoing(undefined, payload, request.replyHeader);
+  const { replyReport } = request;
+  const reportFields = replyReport && session.reports.requestWithTimeout(replyReport, stream);
+  await writeTransfer(stream, encodeHead({ ...header, ...reportFields }, session.agreed), body);
 }
 
 /** The stream also fails if the source of a streamed reply does, but then with our own error. */
