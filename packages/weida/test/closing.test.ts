@@ -1,4 +1,5 @@
 import { once } from 'node:events';
+import { PassThrough } from 'node:stream';
 
 import { APPLICATION_CODE } from '@aepkit/weida-codec';
 import { describe, expect, it, vi } from 'vitest';
@@ -202,6 +203,28 @@ describe.each(TRANSPORTS.filter((each) => each !== 'quic'))(
       const { peer, jobs } = await withBacklog(transport);
       jobs.close();
       await expect(peer.close()).rejects.toThrow('3 pushes');
+    });
+
+    it('close succeeds if a signal aborts after its push has resolved', async () => {
+      const { peer, jobs } = await withBacklog(transport);
+      const stopping = new AbortController();
+      await peer.push('/j', 4, { signal: stopping.signal });
+      stopping.abort();
+      const seen = collect(jobs);
+      await peer.close();
+      await settle();
+      expect(seen.sort().join('')).toBe('01234');
+    });
+
+    it('a signal cancels an unfinished push, which close does not count as lost', async () => {
+      const { server, peer } = await pair(transport);
+      const jobs = server.pull('/j');
+      const stopping = new AbortController();
+      const pushed = codeOf(peer.push('/j', new PassThrough(), { signal: stopping.signal }));
+      const job = await take(jobs);
+      stopping.abort();
+      expect([await pushed, await codeOf(job.text())]).toEqual(['canceled', 'canceled']);
+      await peer.close();
     });
 
     it('close and drain report a push that was refused earlier', async () => {
