@@ -49,4 +49,6 @@ it("the reader in the client's reference continues where it was killed", async (
   const { stdout, stderr } = await second.stop();
   // The first reader may have been killed between saving the last position and its cursor.
   expect([stdout.replace(/^b0\n/, ''), stderr]).toEqual(['a1\nb1\nc0\n', '']);
+  // A polite stop saves what has changed during the pause. On Windows, every signal kills.
+  if (process.platform !== 'win32') expect((await readState()).positions).toHaveLength(3);
 });
