@@ -36,6 +36,8 @@ type PagedBounds = ReplayBounds & { readonly pageSizes: PageSizes };
 
 /** A deleted session's Events stay in the table until they're erased. */
 const IS_REPLAYED = `kind IS NOT NULL AND session NOT IN (SELECT session FROM deleted WHERE erased = 0)`;
+const LAST_DELETED_SINCE =
+  'SELECT max(last_offset) FROM deleted INDEXED BY deleted_by_revision WHERE revision > ?';
 const BY_TYPE =
   'json_each(?) CROSS JOIN events ON events.type >= value AND events.type < value || char(0x10ffff)';
 /** Lists each name under its first id. Names are read as JSON, as Node 22 truncates at U+0000. */
@@ -58,11 +60,15 @@ function* replayLog(
 ): Read<Replayed> {
   const sessionIds =
     wanted === undefined ? undefined : [...wanted].flatMap((name) => findSessionIds(db, name));
-  const lastDeleted = (): number => db.value('SELECT max(last_offset) FROM deleted') ?? 0;
-  const skipped = skipEvicted ? lastDeleted() : 0;
+  // Sessions are deleted in any order, so only a revision tells which ones were already gone.
+  const revision = skipEvicted ? db.value('SELECT max(revision) FROM deleted') : undefined;
+  const lastDeleted = (): number =>
+    (revision === undefined
+      ? db.value('SELECT max(last_offset) FROM deleted')
+      : db.value(LAST_DELETED_SINCE, revision)) ?? 0;
   // `deleted` has only hashes of names, so this also throws for a session that isn't wanted.
   const checkAfter = (offset: number): void => {
-    if (lastDeleted() > Math.max(offset, skipped)) throw evictedError();
+    if (lastDeleted() > offset) throw evictedError();
   };
   const range = { after, upTo, checkAfter };
   const candidates =

@@ -111,13 +111,13 @@ it.each<[string, ReplayHint]>([
   async (_, hint) => {
     await using store = await testStore();
     const { history } = store;
-    const sessions = ['before', 'kept', 'during'];
+    const sessions = ['before', 'kept', 'during', 'also before'];
     await history.append(
-      [1, 1100, 1].flatMap((length, index) =>
+      [1, 1100, 1, 1].flatMap((length, index) =>
         Array.from({ length }, (_, seq) => at(seq, { session: sessions[index] })),
       ),
     );
-    await history.delete([1]);
+    await history.delete([1, 4]);
     const start = { type: 'offset', offset: 0, skipEvicted: true } as const;
     expect(await replay(history, start, undefined, hint)).toHaveLength(1101);
 
