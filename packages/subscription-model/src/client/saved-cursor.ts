@@ -1,6 +1,7 @@
 import { ClientError } from '@aepkit/client/resume';
 import { coalesced } from '@aepkit/utils';
 
+import { splitEarliest } from '../event-stream.js';
 import type { CursorStore } from './options.js';
 
 /** A subscription's cursor, saved in the background with coalesced writes. */
@@ -8,7 +9,7 @@ export class SavedCursor {
   value: string | undefined;
   readonly #store: CursorStore | undefined;
   readonly #save = coalesced(async () => {
-    if (this.value !== undefined) await this.#store?.save(this.value);
+    if (this.resumable !== undefined) await this.#store?.save(this.resumable);
   });
   #saving: Promise<void> | undefined;
   #failure: ClientError | undefined;
@@ -16,6 +17,11 @@ export class SavedCursor {
   constructor(start: string | undefined, store: CursorStore | undefined) {
     this.value = start;
     this.#store = store;
+  }
+
+  /** Leaves out the `earliest:` that follows a gap, which would hide the next run's losses too. */
+  get resumable(): string | undefined {
+    return splitEarliest(this.value ?? '').cursor || this.value;
   }
 
   /** A saved cursor takes precedence over the starting one. */

@@ -81,6 +81,20 @@ describe.each([
   });
 });
 
+it('a worker that stops right after a gap is told of the next loss too', async () => {
+  const log = memoryLog(new ReplayBuffer({ perSession: 2 }));
+  const { subscribe, replay, head } = await serve(log);
+  let saved = await head();
+  const cursorStore = { load: () => saved, save: (cursor: string) => void (saved = cursor) };
+  const events = buildSession(5, { session: 'a' });
+  await log.append(events.slice(0, 3));
+  const worker = subscribe({ cursorStore });
+  const items = await take(worker.items(), 3);
+  expect(items.map(({ type }) => type)).toEqual(['gap', 'open', 'message']);
+  await log.append(events.slice(3));
+  expect([await replay(saved), worker.cursor]).toEqual([['gap', 'a', 'a'], saved]);
+});
+
 it("a cursor moves past the Events that a token can't see", async () => {
   const log = memoryLog();
   const { subscribe, authorize, replay, close } = await serve(log);
