@@ -6,8 +6,8 @@ import { describe, expect, it } from 'vitest';
 import { Broker, consume } from '../src/broker/index.js';
 import { codeOf, pair, settle, stopTimers, take } from './support.js';
 
-/** Starts a job, and then fails new connections with `code` until `recover` is called. */
-async function withRunningJob(code: string) {
+/** Starts a job, and then fails new connections with that error until `recover` is called. */
+async function withRunningJob(code: string | number) {
   const { server, peer } = await pair('unix');
   const broker = new Broker(server, { '/q': {} });
   await peer.request('/q');
@@ -17,7 +17,10 @@ async function withRunningJob(code: string) {
 
   const { createConnection } = net;
   let isFull = true;
-  const refusal = Object.assign(new Error('refused'), { code });
+  const refusal = Object.assign(
+    new Error('refused'),
+    typeof code === 'string' ? { code } : { errno: code },
+  );
   replaceBuiltins(net, {
     createConnection: (options: net.NetConnectOpts) =>
       isFull ? new net.Socket().destroy(refusal) : createConnection(options),
@@ -26,7 +29,7 @@ async function withRunningJob(code: string) {
 }
 
 describe('a full backlog', () => {
-  it.each(['ECONNREFUSED', 'EAGAIN'])(
+  it.each(['ECONNREFUSED', 'EAGAIN', 231])(
     'worker retries a confirmation that fails with %s',
     async (code) => {
       const { broker, job, advance, recover } = await withRunningJob(code);

@@ -46,6 +46,14 @@ describe('a source that was never read', () => {
     expect(source.destroyed).toBe(true);
   });
 
+  it('a failed call closes the file at the start of a composed source', async () => {
+    const { peer } = await pair('inproc');
+    const file = new Readable({ read() {} });
+    await codeOf(peer.request('/echo', file.compose(new PassThrough()), aborted));
+    await settle();
+    expect(file.destroyed).toBe(true);
+  });
+
   it('a call that never reaches its server closes its source, so a retry fails instead of sending nothing', async () => {
     const { client, start } = await place('inproc');
     const source = Readable.from(['a']);
