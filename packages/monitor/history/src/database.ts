@@ -51,6 +51,9 @@ export class Database extends DatabaseSync {
     super(path, options);
     // Needed on every connection, since even an update frees an old copy of its row.
     this.exec('PRAGMA secure_delete = ON');
+    // On macOS, a plain fsync stops at the drive's cache. This covers checkpoints too, and any
+    // connection may run one, which discards the log that holds another's flushed commits.
+    this.exec('PRAGMA fullfsync = ON');
   }
 
   /** Runs a statement, and returns the number of changed rows. */
