@@ -3,7 +3,10 @@ import { readFileSync } from 'node:fs';
 import { forgetBorrowers } from '@aepkit/testkit/commands';
 import { trackTest } from '@aepkit/testkit/fake-clock';
 import { requestedSeed } from '@aepkit/testkit/seed';
+import { guardFetchAgainstResets } from '@aepkit/utils/fetch';
 import { afterAll, aroundEach, expect, vi } from 'vitest';
+
+guardFetchAgainstResets();
 
 aroundEach((run) => trackTest(run));
 

@@ -1,4 +1,5 @@
 import { once } from 'node:events';
+import { Socket } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 
 import { db } from './db.js';
@@ -7,6 +8,9 @@ import { warnIfModelIsDown } from './model.js';
 import { settleRefunds } from './refunds.js';
 import { app } from './routes.js';
 import { interruptTurns, markDeadTurns, startTurn } from './turns.js';
+
+// On a Mac, Node 24's fetch crashes in this method if a server resets the connection.
+delete Socket.prototype.setTypeOfService;
 
 const { PORT = 3000, HOST = '127.0.0.1' } = process.env;
 

@@ -3,6 +3,7 @@ import { parseArgs } from 'node:util';
 import { ConfigError, type Settings, type SettingSources } from '@aepkit/config';
 import { settingsList } from '@aepkit/config/internal';
 import { errorMessage, hideUserInfo } from '@aepkit/utils';
+import { guardFetchAgainstResets } from '@aepkit/utils/fetch';
 
 import { collectSettings, resolvePlugins } from './configuration.js';
 import type { EndpointDefinition } from './definition.js';
@@ -19,12 +20,16 @@ const FORCE_EXIT_MS = 1000;
  * `--config`, `--help` and `--version`. It prints any error in one line, and sets the exit code: 2
  * for an invalid flag or value, and 1 for any other failure.
  *
+ * It's meant to be your whole program, so it also removes `setTypeOfService` from Node's sockets.
+ * Otherwise, a reset connection can crash `fetch` on macOS.
+ *
  * @example
  * ```ts
  * await runCommandLine({ role: 'collector', store, ...PROTOCOLS });
  * ```
  */
 export async function runCommandLine(definition: EndpointDefinition): Promise<void> {
+  guardFetchAgainstResets();
   try {
     process.exitCode = await run(definition);
   } catch (error) {
