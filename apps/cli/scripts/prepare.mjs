@@ -1,5 +1,5 @@
 // Installs and builds whatever is out of date, for `npm start` and the workspace's other scripts.
-// This file and its imports must run on Node 20, without any dependency.
+// This file and its imports must run on Node 18, without any dependency.
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, readFileSync } from 'node:fs';

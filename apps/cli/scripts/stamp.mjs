@@ -1,4 +1,4 @@
-// Decides whether to skip the install or the build. Runs on Node 20, without any dependency.
+// Decides whether to skip the install or the build. Runs on Node 18, without any dependency.
 import { createHash } from 'node:crypto';
 import {
   existsSync,

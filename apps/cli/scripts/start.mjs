@@ -1,5 +1,5 @@
 // `npm start`: installs and builds whatever is out of date, starts the monitor and opens the
-// page. This file and its imports must run on Node 20, without any dependency.
+// page. This file and its imports must run on Node 18, without any dependency.
 import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
