@@ -7,6 +7,7 @@ import {
 import { type AepEvent, createId } from '@aepkit/envelope';
 import { StreamValidator } from '@aepkit/taxonomy';
 import { buildWire } from '@aepkit/testkit';
+import { fakeTimers } from '@aepkit/testkit/fake-clock';
 import { type Resolvers, withResolvers } from '@aepkit/utils';
 import { tool } from 'ai';
 import fc from 'fast-check';
@@ -119,7 +120,7 @@ async function startTurn(app: App, setup: Setup, timeoutMs: number) {
 }
 
 async function play(setup: Setup[], script: Action[]) {
-  vi.useFakeTimers({
+  fakeTimers({
     toFake: [
       'setTimeout',
       'clearTimeout',

@@ -20,6 +20,21 @@ export async function trackTest(run: () => Promise<void>): Promise<void> {
   }
 }
 
+/** Like `vi.useFakeTimers`, except that whatever earlier tests left running keeps real timers. */
+export function fakeTimers(options: Parameters<typeof vi.useFakeTimers>[0]): void {
+  vi.useRealTimers();
+  const real = { setTimeout, setInterval, setImmediate };
+  vi.useFakeTimers(options);
+  for (const name of ['setTimeout', 'setInterval', 'setImmediate'] as const) {
+    if (globalThis[name] === real[name]) continue;
+    const timer = new Proxy(globalThis[name], {
+      apply: (fake, self, values): unknown =>
+        Reflect.apply(origin.getStore()?.isOver === true ? real[name] : fake, self, values),
+    });
+    Object.assign(globalThis, { [name]: timer });
+  }
+}
+
 /** Result of {@link fakeClock}. */
 export type FakeClock = ReturnType<typeof fakeClock>;
 
@@ -31,14 +46,9 @@ export type FakeClock = ReturnType<typeof fakeClock>;
  */
 export function fakeClock() {
   if (!vi.isFakeTimers()) {
-    const real = setTimeout;
-    vi.useFakeTimers({
+    fakeTimers({
       now: Date.UTC(2026, 0, 1),
       toFake: ['setTimeout', 'clearTimeout', 'Date', 'performance'],
-    });
-    globalThis.setTimeout = new Proxy(setTimeout, {
-      apply: (fake, self, values): unknown =>
-        Reflect.apply(origin.getStore()?.isOver === true ? real : fake, self, values),
     });
   }
   onTestFinished(() => {

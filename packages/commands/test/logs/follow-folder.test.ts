@@ -1,6 +1,6 @@
 import fs from 'node:fs';
 import { syncBuiltinESMExports } from 'node:module';
-import { dirname } from 'node:path';
+import { basename, dirname } from 'node:path';
 
 import { buildWire, tempDir } from '@aepkit/testkit';
 import { needs } from '@aepkit/testkit/system';
@@ -145,15 +145,17 @@ it('followLogs lists a folder twice for any number of logs, even if all were rot
     readdir.mockRestore();
     syncBuiltinESMExports();
   });
+  // Tests share a process, so the spy also sees whatever an earlier one has left running.
+  const listings = () => readdir.mock.calls.filter(([path]) => basename(String(path)) === 'logs');
 
   const { take } = follow(file('logs'));
   await take(30);
-  expect(readdir).toHaveBeenCalledTimes(2);
+  expect(listings()).toHaveLength(2);
   for (const name of names) {
     fs.renameSync(file(name), file(`${name}.1`));
     append(name, 'new');
   }
   await take(30);
   // One more, for the log that was open during its rotation.
-  expect(readdir.mock.calls.length).toBeLessThanOrEqual(5);
+  expect(listings().length).toBeLessThanOrEqual(5);
 });
