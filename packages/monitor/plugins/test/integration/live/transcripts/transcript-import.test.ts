@@ -3,6 +3,7 @@ import {
   cpSync,
   mkdirSync,
   readFileSync,
+  realpathSync,
   rmSync,
   symlinkSync,
   truncateSync,
@@ -199,7 +200,8 @@ it('an import of a project finds the folder of Gemini CLI beside its transcripts
 
 it('an import of a project includes its worktrees, also deleted ones', async () => {
   await withMachine(async ({ runImport, history, past }) => {
-    const code = join(past, '..', 'code');
+    // Agents record their folder's real path.
+    const code = join(realpathSync.native(past), '..', 'code');
     const line = (id: string, folder = id): string =>
       `${JSON.stringify({
         type: 'user',
