@@ -61,7 +61,8 @@ function* replayLog(
   const sessionIds =
     wanted === undefined ? undefined : [...wanted].flatMap((name) => findSessionIds(db, name));
   // Sessions are deleted in any order, so only a revision tells which ones were already gone.
-  const revision = skipEvicted ? db.value('SELECT max(revision) FROM deleted') : undefined;
+  const lastRevision = () => db.value('SELECT max(revision) FROM deleted');
+  let revision = skipEvicted ? lastRevision() : undefined;
   const lastDeleted = (): number =>
     (revision === undefined
       ? db.value('SELECT max(last_offset) FROM deleted')
@@ -69,6 +70,8 @@ function* replayLog(
   // `deleted` has only hashes of names, so this also throws for a session that isn't wanted.
   const checkAfter = (offset: number): void => {
     if (lastDeleted() > offset) throw evictedError();
+    // Offsets only rise, so each deletion needs checking just once.
+    if (revision !== undefined) revision = lastRevision();
   };
   const range = { after, upTo, checkAfter };
   const candidates =
