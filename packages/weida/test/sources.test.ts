@@ -83,6 +83,13 @@ describe('a source that also carries the response', () => {
     expect([code, socket.destroyed]).toEqual(['canceled', false]);
   });
 
+  it('a stream stays open while an answer that has ended is still on its way', async () => {
+    const { peer } = await pair('inproc');
+    const stream = new Duplex({ read() {}, write() {} }).end('answer');
+    await codeOf(peer.request('/echo', stream, aborted));
+    expect(stream.destroyed).toBe(false);
+  });
+
   it('a silent socket is closed if its upload fails midway', async () => {
     const { server, peer } = await pair('inproc');
     const socket = silentSocket();
