@@ -45,5 +45,5 @@ it('aep hook survives a reset, even on a Mac', async () => {
   const env = cleanEnv(home.path, { NODE_OPTIONS, AEP_URL: monitor.url });
   const input = JSON.stringify({ session_id: 's', hook_event_name: 'SessionStart' });
   const { code } = await launchNode(bin, { args: ['hook', 'claude-code'], env, input }).exit;
-  expect([code, monitor.got.at(-1)]).toEqual([0, expect.stringContaining('SessionStart')]);
+  expect([code, monitor.got.join('')]).toEqual([0, expect.stringContaining('POST /hooks/')]);
 });

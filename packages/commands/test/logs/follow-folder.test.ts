@@ -1,6 +1,6 @@
 import fs from 'node:fs';
 import { syncBuiltinESMExports } from 'node:module';
-import { basename, dirname } from 'node:path';
+import { dirname } from 'node:path';
 
 import { buildWire, tempDir } from '@aepkit/testkit';
 import { needs } from '@aepkit/testkit/system';
@@ -146,7 +146,8 @@ it('followLogs lists a folder twice for any number of logs, even if all were rot
     syncBuiltinESMExports();
   });
   // Tests share a process, so the spy also sees whatever an earlier one has left running.
-  const listings = () => readdir.mock.calls.filter(([path]) => basename(String(path)) === 'logs');
+  const paths = [file('logs'), fs.realpathSync(file('logs'))];
+  const listings = () => readdir.mock.calls.filter(([path]) => paths.includes(String(path)));
 
   const { take } = follow(file('logs'));
   await take(30);
