@@ -13,11 +13,12 @@ const EXPORTED_NAME = /(?<=^export )default|(?<=^export (?:async function|functi
 
 /** How many of a page's examples are run by another test than `readmes` or `alone`. */
 const RUN_ELSEWHERE = {
-  // apps/cli: binding-guide, own-agent, plugin-examples, toy-log and interop. Here: frameworks
+  // apps/cli: binding-guide, own-agent, plugin-examples, reset-connection, toy-log and interop.
+  // Here: frameworks
   'docs/kit/own-agent.md': 11,
   'docs/kit/write-a-binding.md': 6,
   'docs/kit/write-a-log.md': 2,
-  'docs/reference/compatibility.md': 1,
+  'docs/reference/compatibility.md': 2,
   'packages/monitor/plugins/docs/core.md': 1,
   'packages/monitor/plugins/docs/live.md': 2,
   'packages/plugin/README.md': 3,
