@@ -1,8 +1,8 @@
 // Runs suites of tests one after the other, and ends with one line that sums their counts.
 //
 // Each argument is an npm script, with its arguments if it has any. A suite prints
-// `tests: N passed, N failed` or `tests: N passed, N failed, N skipped`. `--failed NAME` counts a
-// step that has already failed, such as the static checks.
+// `tests: N passed, N failed` or `tests: N passed, N failed, N skipped`, once for each of its
+// runs. `--failed NAME` counts a step that has already failed, such as the static checks.
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { createInterface } from 'node:readline';
@@ -16,13 +16,8 @@ const { values, positionals: suites } = parseArgs({
 });
 for (const name of values.failed) console.log(`suite ${name}: failed`);
 
-const total = { passed: 0, failed: values.failed.length, skipped: 0 };
-for (const suite of suites) {
-  const { passed, failed, skipped } = await runSuite(suite);
-  total.passed += passed;
-  total.failed += failed;
-  total.skipped += skipped;
-}
+let total = { passed: 0, failed: values.failed.length, skipped: 0 };
+for (const suite of suites) total = add(total, await runSuite(suite));
 console.log(`tests: ${describe(total)}`);
 process.exitCode = total.failed > 0 ? 1 : 0;
 
@@ -34,9 +29,9 @@ async function runSuite(suite) {
   });
   let counts;
   createInterface({ input: child.stdout }).on('line', (line) => {
-    const [, passed, failed, skipped = 0] = COUNTS.exec(line) ?? [];
+    const [, passed, failed, skipped] = COUNTS.exec(line) ?? [];
     if (passed === undefined) console.log(line);
-    else counts = { passed: Number(passed), failed: Number(failed), skipped: Number(skipped) };
+    else counts = add(counts, { passed, failed, skipped });
   });
   const [code] = await once(child, 'close');
 
@@ -46,6 +41,11 @@ async function runSuite(suite) {
   const seconds = Math.round((performance.now() - start) / 1000);
   console.log(`suite ${script}: ${describe(counts)} (${seconds} s)`);
   return counts;
+}
+
+function add(a, b) {
+  const sum = (key) => Number(a?.[key] ?? 0) + Number(b[key] ?? 0);
+  return { passed: sum('passed'), failed: sum('failed'), skipped: sum('skipped') };
 }
 
 function describe({ passed, failed, skipped }) {

@@ -7,7 +7,7 @@ import { expect, it } from 'vitest';
 
 const scripts = {
   quick: 'echo "tests: 3 passed, 0 failed" && echo "what to run next"',
-  slow: 'echo "tests: 2 passed, 0 failed, 1 skipped"',
+  slow: 'echo "tests: 1 passed, 0 failed, 1 skipped" && echo "tests: 1 passed, 0 failed"',
   crashes: 'echo "tests: 1 passed, 0 failed" && exit 1',
   silent: 'true',
 };
