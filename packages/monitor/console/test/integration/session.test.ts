@@ -87,7 +87,8 @@ it('a session with deep paths that spans two days lists its files and prompts re
 
   await open('/inspect');
   const row = button(page, /tool\.requested/).first();
-  expect(await row.innerText()).toContain(file_path);
+  // With `content-visibility: auto`, a row has no `innerText` until a frame has rendered it.
+  await expect.poll(() => row.innerText()).toContain(file_path);
   expect(await row.innerText()).not.toContain('0fac6a');
 });
 
