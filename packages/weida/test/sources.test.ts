@@ -1,8 +1,12 @@
 import { once } from 'node:events';
+import { writeFile } from 'node:fs/promises';
 import { createServer, type IncomingMessage, request } from 'node:http';
-import type { AddressInfo } from 'node:net';
+import http2, { type ServerHttp2Stream } from 'node:http2';
+import { type AddressInfo, Socket } from 'node:net';
 import { Duplex, PassThrough, Readable } from 'node:stream';
+import { buffer } from 'node:stream/consumers';
 
+import { tempDir } from '@aepkit/testkit';
 import { describe, expect, it, onTestFinished } from 'vitest';
 
 import { codeOf, pair, place, settle, stopTimers, textOf } from './support.js';
@@ -83,11 +87,35 @@ describe('a source that also carries the response', () => {
     expect([code, socket.destroyed]).toEqual(['canceled', false]);
   });
 
-  it('a stream stays open while an answer that has ended is still on its way', async () => {
+  it.each([
+    ['a stream', () => new Duplex({ read() {}, write() {} }).end('answer')],
+    ['a socket', () => new Socket().end()],
+  ])('%s stays open while an answer that has ended may still be on its way', async (_, create) => {
     const { peer } = await pair('inproc');
-    const stream = new Duplex({ read() {}, write() {} }).end('answer');
+    const stream = create();
     await codeOf(peer.request('/echo', stream, aborted));
     expect(stream.destroyed).toBe(false);
+  });
+
+  it('an HTTP/2 stream stays open while it answers with a file', async () => {
+    const { peer } = await pair('inproc');
+    await using folder = await tempDir();
+    const file = Buffer.alloc(1_000_000);
+    await writeFile(folder.file('answer'), file);
+    const gateway = http2.createServer();
+    await once(gateway.listen(0, '127.0.0.1'), 'listening');
+    const browser = http2.connect(`http://127.0.0.1:${(gateway.address() as AddressInfo).port}`);
+    onTestFinished(() => {
+      browser.destroy();
+      gateway.close();
+    });
+    const response = browser.request({ ':method': 'POST' }).end();
+    const [stream] = (await once(gateway, 'stream')) as [ServerHttp2Stream];
+    stream.respondWithFile(folder.file('answer'));
+    await once(response, 'response');
+
+    expect(await codeOf(peer.request('/echo', stream, aborted))).toBe('canceled');
+    expect((await buffer(response)).length).toBe(file.length);
   });
 
   it('a silent socket is closed if its upload fails midway', async () => {
