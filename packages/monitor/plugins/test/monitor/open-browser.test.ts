@@ -35,7 +35,9 @@ describe('on Linux', () => {
     expect(url).not.toContain('secret');
     expect(await follow(new URL('/guess', url).href)).toBe(PAGE);
 
-    const otherUser = vi.spyOn(process as Required<NodeJS.Process>, 'getuid').mockReturnValue(4242);
+    const linux = process as Required<NodeJS.Process>;
+    const otherUid = linux.getuid() + 1;
+    const otherUser = vi.spyOn(linux, 'getuid').mockReturnValue(otherUid);
     expect(await follow(url)).toBe(PAGE);
     otherUser.mockRestore();
 
