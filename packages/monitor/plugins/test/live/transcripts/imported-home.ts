@@ -23,7 +23,8 @@ export function useImports(): void {
     const dir = await tempDir();
     root = dir.path;
     const prices = ['acme-large input=4 output=20'];
-    const live = await startLive({ capture: 'redacted', prices });
+    // A background sync would leave its thread running with an earlier test's environment.
+    const live = await startLive({ capture: 'redacted', prices, 'keep-importing': false });
     const { authorization = '' } = await live.authorize('owner');
     api = createClient({ url: live.url, token: authorization.slice('Bearer '.length) });
     hook = live.post;
