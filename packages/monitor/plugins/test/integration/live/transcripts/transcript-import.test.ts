@@ -492,6 +492,25 @@ it('after an import, the monitor adds sessions without hooks, and reads no file 
   });
 });
 
+it.for([
+  { state: 'on', sessions: ['first', 'second'] },
+  { state: 'off', sessions: ['first'] },
+])('background imports are $state: the history has $sessions', async ({ state, sessions }) => {
+  await withMachine(async ({ imports, history, past }) => {
+    writeOnly(past, {});
+    writeSession(past, 'first', 3);
+    imports.start(ALL);
+    await untilEnd(imports);
+    writeSession(past, 'second', 0);
+
+    const sync = vi.spyOn(imports, 'sync');
+    // The first poll starts at once.
+    void imports.watch(() => state === 'on');
+    await sync.mock.results[0]?.value;
+    expect(await listArrivals(history)).toEqual(sessions);
+  });
+});
+
 it('an import that a full disk has ended continues by itself, unless a person stops it', async () => {
   await withMachine(async ({ imports, deps, history, past, data }) => {
     writeOnly(past, {});
