@@ -81,6 +81,7 @@ export const paint = {
   red: style('red'),
   green: style('green'),
   cyan: style('cyan'),
+  magenta: style('magenta'),
 };
 
 /** Like `JSON.stringify`, but writes `bigint` values as exact numbers. */

@@ -8,7 +8,7 @@ import {
 } from 'node:fs';
 
 import type { WireEvent } from '@aepkit/envelope';
-import { buildSession, tempDir } from '@aepkit/testkit';
+import { buildEvent, buildSession, tempDir } from '@aepkit/testkit';
 import { lines } from '@aepkit/testkit/commands';
 import { needs } from '@aepkit/testkit/system';
 import { describe, expect, it } from 'vitest';
@@ -25,6 +25,18 @@ const shown = (event: WireEvent | undefined): RegExp =>
   new RegExp(`"id":"${event?.event.id ?? ''}"`);
 
 describe('aep tail FILE', () => {
+  it('aep tail cuts a long line in a terminal, but not in a pipe', async () => {
+    await using dir = await tempDir();
+    const message = `${'Round the totals. '.repeat(20)}git push`;
+    const event = buildEvent({ type: 'progress.status', data: { message } });
+    writeFileSync(dir.file('log.jsonl'), `${JSON.stringify(event)}\n`);
+    const tail = (terminal: boolean) =>
+      aepIn(dir.path).run(['tail', '--no-follow', dir.file('log.jsonl')], { terminal });
+
+    expect((await tail(false)).stdout).toContain(message);
+    expect((await tail(true)).stdout).toMatch(/ message=.{71}…\n$/);
+  });
+
   const STORE = 'postgres://app:tiger42@db/events';
 
   it.each([
