@@ -3,8 +3,9 @@ import { existsSync } from 'node:fs';
 import { tempDir } from '@aepkit/testkit';
 import { describeQuic, hasQuic } from '@aepkit/testkit/quic';
 import { needs } from '@aepkit/testkit/system';
+import { systemTimers } from '@aepkit/utils';
 import { unixAddress } from '@aepkit/weida';
-import { afterAll, afterEach, beforeEach, expect, it } from 'vitest';
+import { afterAll, afterEach, beforeEach, expect, it, vi } from 'vitest';
 
 import type { RunningCommand } from '../../src/testing.js';
 import { aepIn } from '../support.js';
@@ -77,10 +78,32 @@ it('aep weida serve says how many queued messages it loses at Ctrl-C', async () 
 
 it('aep weida serve removes its socket at Ctrl-C, and a request then says what to do', async () => {
   expect([(await server.stop('SIGINT')).code, existsSync(socket)]).toEqual([0, false]);
-  expect(await weida('request', ['/echo', 'hello'])).toMatchObject({
+  expect(await weida('request', ['/echo', 'hello', '--timeout', '1'])).toMatchObject({
     code: 1,
     stderr: expect.stringContaining('Start it'),
   });
+});
+
+it.each([
+  ['request', '/echo'],
+  ['push', '/jobs'],
+])('aep weida %s waits for a server that is still starting', async (command, path) => {
+  await server.stop('SIGINT');
+  // The server starts once the first attempt has failed.
+  const { setTimeout } = systemTimers;
+  const failed = Promise.withResolvers<undefined>();
+  using _timers = vi.spyOn(systemTimers, 'setTimeout').mockImplementation((callback, ms) => {
+    failed.resolve(undefined);
+    return setTimeout(callback, ms);
+  });
+  const sent = weida(command, [path, '-'], 'hello');
+  await Promise.race([failed.promise, sent]);
+  server = aep.start(SERVE);
+
+  const { code, stdout } = await sent;
+  expect(code).toBe(0);
+  if (command === 'push') await server.output(/^hello$/m);
+  else expect(stdout).toBe('hello');
 });
 
 it('aep weida serve and request take an address that ends in its path', async () => {
