@@ -2,7 +2,7 @@
 import { cp, mkdir, readFile, symlink, writeFile } from 'node:fs/promises';
 import { delimiter, dirname, join } from 'node:path';
 
-import { launch, tempDir } from '@aepkit/testkit';
+import { launch, reservePort, tempDir } from '@aepkit/testkit';
 import { hasQuic } from '@aepkit/testkit/quic';
 import { needs } from '@aepkit/testkit/system';
 import { expect, it, onTestFinished } from 'vitest';
@@ -123,13 +123,44 @@ it.each(READERS)(
       command: `${delivery.command} --state cursor.json`,
       output: `…\n1 Event acknowledged, up to cursor ${cursor}…`,
     }));
+    steps.splice(steps.indexOf(delivery) + 1, 0, ...searches, ...resumes.filter(mayRun));
     const folder = await createProject();
-    await follow([program, addToPath, start, ...steps, ...searches, ...resumes.filter(mayRun)], {
+    await follow([program, addToPath, start, ...steps], {
       folder,
       variables: [`HOME=${folder}`, `PATH=${SYSTEM_PATH}`, ...marks],
     });
   },
 );
+
+it("each of the README's blocks works on its own, if it's pasted at once", async () => {
+  const page = await readPage('README.md');
+  const addToPath = findSteps(page).find(({ command }) => command.startsWith('export PATH'));
+  for (const block of codeBlocks(page, 'console')) {
+    const steps = findSteps(
+      `\`\`\`console\n${block}\`\`\``.replaceAll('9000', await reservePort()),
+    );
+    const folder = await createProject();
+    // The last line only returns if the block has stopped all that it started.
+    const script = [addToPath, ...steps].map(({ command }) => command).join('\n');
+    const { code, stdout, stderr } = await launch('env', {
+      args: [
+        '-i',
+        `HOME=${folder}`,
+        `PATH=${SYSTEM_PATH}`,
+        'sh',
+        '-ec',
+        `{ ${script}\nwait; } 2>&1`,
+      ],
+      cwd: folder,
+    }).exit;
+
+    expect(code, stdout + stderr).toBe(0);
+    // A server and its client print in any order.
+    for (const line of steps.flatMap(({ output }) => output.match(/.+/g) ?? [])) {
+      expect(stdout).toMatch(new RegExp(`^${toPattern(line)}$`, 'm'));
+    }
+  }
+});
 
 it("the README shows the sample's second Event, and the program that it runs", async () => {
   const page = await readPage('README.md');
