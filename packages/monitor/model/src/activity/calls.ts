@@ -17,7 +17,7 @@ import { findToolAction } from './tools.js';
 import { addToTotal, findTurn } from './turns.js';
 import { addChanges } from './work.js';
 
-// These keep an activity's size bounded. The README says what happens beyond each limit.
+// These keep an activity's size bounded. docs/activity.md says what happens beyond each limit.
 const MAX_OPEN_CALLS = 100;
 const MAX_RECENT_DURATIONS = 40;
 const MAX_UNCLEAR_CALLS = 100;

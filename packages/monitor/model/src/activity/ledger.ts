@@ -24,7 +24,7 @@ interface OpenCommand {
   ended?: CommandMoment & { readonly tests?: TestOutput | undefined; readonly git: GitOutput };
 }
 
-/** Every list is bounded. The README gives the limits. */
+/** Every list is bounded. docs/activity.md gives the limits. */
 export interface Ledger {
   commands: OpenCommand[];
   files: ChangedFile[];

@@ -1,5 +1,5 @@
 // The Event types that aepkit adds to AEP-0002 for things that its taxonomy can't express. Each is
-// sent as `x.{agent}.{name}`. Keep the README's table in sync.
+// sent as `x.{agent}.{name}`. Keep the table in docs/activity.md in sync.
 import type { JsonObject } from '@aepkit/envelope';
 import type { PayloadOf, VendorPayloads } from '@aepkit/taxonomy';
 

@@ -11,7 +11,7 @@ import type { RemoteDecisions } from './remote-decisions.js';
 import { loadUplink, settings } from './settings.js';
 import { readSentOffset, UplinkUploader } from './uploader.js';
 
-/** Forwards the history to a team's central collector, and adds `GET /api/uplink`. */
+/** Forwards the history to a team's central monitor, and adds `GET /api/uplink`. */
 export const uplinkPlugin = definePlugin({
   name: 'uplink',
   settings,
