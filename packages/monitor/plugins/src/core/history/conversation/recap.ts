@@ -14,8 +14,11 @@ import { readTodos } from './todo-lists.js';
 /** Entries to read at each end of a conversation. */
 const MAX_ENTRIES = 50;
 const MAX_TURNS = 3;
-/** Generous, so that redaction sees the whole of a secret that starts in the part that's used. */
-const MAX_TEXT_CHARS = 20_000;
+/**
+ * Characters to keep at each end of a message. Generous, so that redaction sees the whole of a
+ * secret that reaches into the part that's used.
+ */
+const MAX_END_CHARS = 20_000;
 const MAX_FILES = 1000;
 
 /** A user prompt or an agent message. */
@@ -85,10 +88,15 @@ async function readMessages(
   session: OpenSession,
   entries: readonly Entry[],
 ): Promise<MessageItem[]> {
-  const items = await Array.fromAsync(readItems(session, entries, MAX_TEXT_CHARS));
+  const items = await Array.fromAsync(readItems(session, entries, Infinity));
   return items.flatMap((item) =>
     (item.kind === 'prompt' || item.kind === 'text') && item.text !== null
-      ? { ...item, text: item.text }
+      ? { ...item, text: keepEnds(item.text) }
       : [],
   );
+}
+
+function keepEnds(text: string): string {
+  if (text.length <= 2 * MAX_END_CHARS) return text;
+  return `${text.slice(0, MAX_END_CHARS)}\n${text.slice(-MAX_END_CHARS)}`;
 }
