@@ -10,6 +10,15 @@ const eventOf = (type: string, data: JsonObject | undefined) =>
 describe('findSearchText', () => {
   it.each([
     ['run.started', { prompt: 'Add a test' }, 'prompt', 'Add a test'],
+    ['run.started', { trigger: 'user', prompt: 'Notice: pay' }, 'prompt', 'Notice: pay'],
+    ['run.started', { trigger: 'agent', prompt: 'Notice: built' }, 'output', 'Notice: built'],
+    [
+      'tool.completed',
+      { result: '\u001b[2mTests \u001b[1;32m12\u001b[39m ok' },
+      'output',
+      'Tests 12 ok',
+    ],
+    ['tool.completed', { result: 'sizes[2m] [32m' }, 'output', 'sizes[2m] [32m'],
     ['run.finished', { summary: 'Done' }, 'answer', 'Done'],
     [
       'tool.requested',
