@@ -39,6 +39,18 @@ it('a session names every step, shows the error line of a failure, and ends a tu
   await page.getByText('4 files changed in turn 1').waitFor();
 });
 
+it('a step keeps the folders of files that have the same name', async ({ monitor, open, page }) => {
+  const send = (type: string, data: object) => monitor.send('same', type, data, { run: 'r1' });
+  await send('run.started', { prompt: 'Raise the versions' });
+  for (const folder of ['vendor/db', 'db/app', 'apps/platform']) {
+    const tool = { name: 'Edit', call_id: folder };
+    await send('tool.requested', { tool, args_redacted: { file_path: `${folder}/package.json` } });
+    await send('tool.completed', { tool });
+  }
+  await open(`/s/${await monitor.idOf('same')}`);
+  await button(page, /^Edited .*db\/app\/package\.json/).waitFor();
+});
+
 it('a session with deep paths that spans two days lists its files and prompts readably', async ({
   monitor,
   open,
