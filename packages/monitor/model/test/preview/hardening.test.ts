@@ -36,6 +36,7 @@ it.each(['echo "Привет, мир"\n\tls', 'Größe café', 'npmで実行', '
 
 it.each([
   'отчёт.txt',
+  'файл.txt',
   'мой_отчёт-2.tar.gz'.normalize('NFD'),
   'έξοδα.md',
   'חשבונית.pdf',
@@ -43,6 +44,10 @@ it.each([
   'रिपोर्ट.txt',
 ])('a file name that cannot pass for Latin stays as it is: %s', (name) => {
   expect(toMarkedString(`rm ${name}`)).toBe(`rm ${name}`);
+});
+
+it.each(['орелаі.com', 'рілесоле.io'])('a host in which л poses as n is marked: %s', (host) => {
+  expect(toMarkedString(`curl ${host}`)).toContain('\\u043b');
 });
 
 it('a preview replaces the text of a request, and nothing that an answer depends on', () => {
