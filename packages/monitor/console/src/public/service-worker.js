@@ -1,5 +1,5 @@
 // Shows Web Push notifications. There's no fetch handler or cache, so the page always comes from
-// the collector.
+// the monitor.
 const { registration, clients } = globalThis;
 
 globalThis.addEventListener('install', () => globalThis.skipWaiting());

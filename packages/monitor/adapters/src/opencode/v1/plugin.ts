@@ -148,7 +148,7 @@ class Project {
     if (!calls.isWorking) this.#startQueued(session, id);
   }
 
-  /** Handles a message from the collector if it's for a session in this folder. */
+  /** Handles a message from the monitor if it's for a session in this folder. */
   handleMessage({ type, session, text }: PluginMessage): unknown {
     if (this.sessions.find(session) === undefined) return undefined;
     const client = this.#client._client;

@@ -193,7 +193,7 @@ class Project {
     });
   }
 
-  /** Handles a message from the collector if it's for a session in this folder. */
+  /** Handles a message from the monitor if it's for a session in this folder. */
   handleMessage({ type, session, text }: PluginMessage): unknown {
     if (this.sessions.find(session) === undefined) return undefined;
     if (type === 'stop') return this.#context.session.interrupt({ sessionID: session });
