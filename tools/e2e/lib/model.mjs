@@ -6,6 +6,7 @@
 //   text      what the model says
 //   thinking  what it thinks before that
 //   calls     [{ name, input }]. `input` can be a function of the request's text.
+//             For Anthropic, a call can set its own `id`.
 //             For OpenAI, a string as `input` makes the call of a custom tool (apply_patch).
 //             There, the tool of an MCP server has a `namespace`. If Codex offers a tool only
 //             inside its `exec` tool (code mode), the call becomes a script.

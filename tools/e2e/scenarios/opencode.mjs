@@ -47,6 +47,28 @@ async function rename(t, name) {
 /** Behaviour that is special to OpenCode and its fork Kilo. */
 export const scenarios = [
   {
+    name: 'repeated-call-ids',
+    agents,
+    isTrusted: true,
+    expects: 'Calls that the model gives the same id are all kept, and an import adds none.',
+    async run(t) {
+      const echo = (word) => ({ calls: [{ ...t.agent.run(`echo ${word}`), id: 'call_0' }] });
+      await t.say('Count the fruit', [echo('fig'), echo('plum'), echo('fig'), { text: 'Three.' }]);
+      await t.idle('Three.');
+      const calls = ['completed', 'completed', 'completed'];
+      await t.agree('after the first turn', { ...FINISHED, calls });
+      await t.say('Count again', [echo('lime'), { text: 'One more.' }]);
+      await t.idle('One more.');
+      await t.agree('after the second turn', { state: 'your-turn', calls: ['completed'] });
+
+      const { code } = await t.aep.run('history', 'import', '--from', t.agent.aepName);
+      t.expectNow('aep history import', code, 0);
+      const starts = (await t.aep.events()).filter(({ type }) => type === 'tool.requested');
+      const ids = starts.map(({ data }) => data.tool.call_id.split('#')[0]);
+      t.expectNow('the calls after an import', ids, Array(4).fill('call_0'));
+    },
+  },
+  {
     name: 'questions-of-opencode',
     agents,
     expects:

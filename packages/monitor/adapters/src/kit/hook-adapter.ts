@@ -202,8 +202,13 @@ export class HookAdapter {
    * is evicted.
    */
   place(record: HookRecord, options: PlaceOptions = {}): readonly WireEvent[] {
+    // Only the spec says whether hooks name their runs, since every import sets `#namedRuns`.
+    const run = this.#reader.spec.namedRuns === true ? record.run : undefined;
     return this.#update(record.session, (session) =>
-      linkEvents(record, { ...options, ...this.#linkOptions(session) }),
+      linkEvents(session.callIds.assign(record, run), {
+        ...options,
+        ...this.#linkOptions(session),
+      }),
     );
   }
 

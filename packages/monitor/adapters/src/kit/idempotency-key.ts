@@ -30,6 +30,11 @@ export function deriveIdempotencyKey(name: string): string {
   return key;
 }
 
+/** Returns whether a key, or an id made from it, came from {@link deriveIdempotencyKey}. */
+export function isDerivedKey(key: string): boolean {
+  return key.startsWith('0'.repeat(TIME_DIGITS));
+}
+
 /**
  * Adds `steps` to a ULID's random part, wrapping on overflow. A hook call's Event ids are derived
  * this way, so a call that arrives twice produces the same ids.

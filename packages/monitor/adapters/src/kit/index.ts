@@ -22,8 +22,14 @@ export { isToken } from './hook-call.js';
 export { parseEmbedded, parsePayload } from './parse-payload.js';
 export { addedPromptEvent, noticeEvent, promptEvent, unannouncedPromptEvent } from './prompts.js';
 export type { Cell, Keystroke, Replies, Screen, ShowsSession, TerminalInput } from './replies.js';
+export { isNumbered } from './call-ids.js';
 export type { Startup } from './startup.js';
-export { deriveIdempotencyKey, isEventOfCall, isIdempotencyKey } from './idempotency-key.js';
+export {
+  deriveIdempotencyKey,
+  isDerivedKey,
+  isEventOfCall,
+  isIdempotencyKey,
+} from './idempotency-key.js';
 export {
   formAnswers,
   questionAnswers,
