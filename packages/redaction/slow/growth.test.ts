@@ -1,7 +1,10 @@
 import { seedOfTheDay, withoutHanging } from '@aepkit/testkit';
+import { isLinear } from '@aepkit/testkit/steps';
 import { expect, it } from 'vitest';
 
-import { RULES } from '../test/examples.js';
+import { findEdits } from '../src/find-edits.js';
+import { createPipeline } from '../src/pipeline.js';
+import { ALTERNATIVES, RULES } from '../test/examples.js';
 import { type Cut, findStalls } from '../test/growth.js';
 import { hostileText, PIECES, redactor } from '../test/hostile.js';
 
@@ -31,3 +34,17 @@ it.each(RULES)(
     expect(findStalls([...atWordsAndMarks, ...beforeOtherSecrets])).toEqual([]);
   },
 );
+
+// A lookalike reaches checks that no secret does, such as the one that spares `Read-Host`.
+it.each([
+  ...RULES.map(({ finds, secret, harmless }) => [finds, [...secret, ...harmless]] as const),
+  ...ALTERNATIVES.map(({ subject, examples }) => [subject, examples] as const),
+])('every example of %s takes linear work if its value runs on', (_, examples) => {
+  const pipeline = createPipeline({});
+  const stalls = examples.filter(({ text, secrets }) => {
+    const value = secrets.at(-1) ?? text.replace(/\W+$/, '');
+    const [head, tail] = cutAt(text, text.lastIndexOf(value) + value.length);
+    return !isLinear(head.at(-1) ?? 'a', (run) => findEdits(`${head}${run}§${tail}`, pipeline));
+  });
+  expect(stalls.map(({ text }) => text)).toEqual([]);
+});
