@@ -5,6 +5,7 @@ import { BoundedMap, ignoreErrors, isEscaped } from '@aepkit/utils';
 import { decode } from './decode.js';
 import { isDistinctive, isOrdinary } from './distinctive.js';
 import { type Edit, SECRET } from './edit.js';
+import { decodeTerminal, followsCode } from './terminal.js';
 import { detach, type Span, textBefore, toJsonSource } from './text.js';
 import { MATCH_WORK, type Spend } from './work.js';
 
@@ -98,7 +99,7 @@ export function remember(memory: SecretMemory, text: string, edits: readonly Edi
     if (end - start > MAX_SECRET_CHARS) continue;
     const match = text.slice(start, end);
     // The secret may have been found in a JSON string or in a URL, and be repeated as plain text.
-    for (const secret of unique(match, decode(match)?.text)) {
+    for (const secret of unique(match, decode(match)?.text, decodeTerminal(match)?.text)) {
       if (confidence === 'certain' || isDistinctive(secret)) memory.add(secret);
     }
   }
@@ -121,7 +122,7 @@ function startOfEscape(text: string, offset: number): number {
 function isInsideWord(text: string, { start, end }: Span): boolean {
   // The `n` of a preceding `\n` isn't part of a word.
   const followsWord = /(?<!\\)[A-Za-z\d]$/.test(textBefore(text, start, 2));
-  return followsWord || /[A-Za-z\d]/.test(text.charAt(end));
+  return (followsWord && !followsCode(text, start)) || /[A-Za-z\d]/.test(text.charAt(end));
 }
 
 function isJsonKey(text: string, { start, end }: Span): boolean {
