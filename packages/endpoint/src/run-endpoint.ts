@@ -1,5 +1,4 @@
 import { isatty } from 'node:tty';
-import { isDeepStrictEqual } from 'node:util';
 
 import { loadSettings, type Resolved, type Settings } from '@aepkit/config';
 import { describeSettings } from '@aepkit/config/internal';
@@ -7,9 +6,9 @@ import { definePlugin, json, type Plugin } from '@aepkit/plugin';
 import { errorMessage } from '@aepkit/utils';
 import type { DestinationStream, Logger } from 'pino';
 
-import { type Configuration, loadConfiguration } from './configuration.js';
+import { loadConfiguration } from './configuration.js';
 import type { EndpointOptions } from './definition.js';
-import { RELOADED_SETTINGS } from './reloaded-settings.js';
+import { findRestartKeys } from './reloaded-settings.js';
 import { type Endpoint, startConfigured } from './start-endpoint.js';
 import { formatForTerminal } from './terminal-log.js';
 
@@ -70,7 +69,7 @@ export async function runEndpoint(options: RunOptions): Promise<number> {
       await (await starting).reload();
       const next = loadSettings(settings, sources);
       logger.level = chooseLevel(next);
-      report(formatReloadMessage(configuration, next));
+      report(formatReloadMessage(findRestartKeys(configuration, next.values)));
     } catch (error) {
       report(`keeps its old settings: ${errorMessage(error)}`);
     }
@@ -132,14 +131,7 @@ function createStopPlugin(stop: () => void): Plugin {
 }
 
 /** Describes a reload, including any changes that need a restart. */
-function formatReloadMessage(
-  { settings, values }: Configuration,
-  next: Resolved<Settings>,
-): string {
-  const reloadedKeys: readonly string[] = ['log-level', ...RELOADED_SETTINGS];
-  const restartKeys = Object.keys(settings)
-    .filter((key) => settings[key]?.live !== true && !reloadedKeys.includes(key))
-    .filter((key) => !isDeepStrictEqual(next.values[key], values[key]));
+function formatReloadMessage(restartKeys: readonly string[]): string {
   if (restartKeys.length === 0) return 'reloaded its settings';
   return `reloaded its settings. Restart it to apply: ${restartKeys.join(', ')}`;
 }

@@ -13,7 +13,7 @@ const home = await tempDir();
 const aep = aepIn(home.path);
 const env = { AEP_CONFIG: home.file('config.toml'), AEP_DATA: home.file('data') };
 await writeFile(env.AEP_CONFIG, '');
-const monitor = await startMonitor(aep, [], env);
+const monitor = await startMonitor(aep, ['--log-level', 'warn'], env);
 afterAll(async () => {
   await monitor.process.stop();
   await home[Symbol.asyncDispose]();
@@ -25,6 +25,15 @@ const create = async (flags: string): Promise<string> =>
 const get = (path: string, token: string) =>
   fetch(`${monitor.url}${path}`, { headers: { authorization: `Bearer ${token}` } });
 const admin = await create('admin --scope emit observe control');
+
+it('saving the settings file names the changes that need a restart, and no others', async () => {
+  await writeFile(env.AEP_CONFIG, 'redact-at = "ingest"\nredact-pii = false\nrate-limit = 9000');
+  const [, keys] = await monitor.process.output(
+    /has changed\. Restart to apply: ([^"]*redact[^"]*)/,
+  );
+  expect(keys).toBe('redact-at');
+  await writeFile(env.AEP_CONFIG, '');
+});
 
 it('SIGHUP applies settings, names those that need a restart, survives a broken file, and keeps streams', async () => {
   needs('signals');
