@@ -75,6 +75,12 @@ export interface Lifecycle<S extends Settings = Settings> {
    * passed. If it throws, the old values stay in effect.
    */
   reload?(values: PluginValues<S>): void | Promise<void>;
+  /**
+   * Called at the end of every reload, even if no setting has changed, since a file that one names
+   * may have. If it throws, the error is logged, and the reload still counts.
+   * @internal
+   */
+  reread?(): Promise<void>;
   /** Called when shutdown begins. Consumers are still connected, and Events can still be stored. */
   stop?(): void | Promise<void>;
   /** Called when the hub has closed all sinks. A binding closes its server here. */

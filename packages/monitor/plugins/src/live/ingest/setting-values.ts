@@ -15,10 +15,13 @@ export function loadCapture(values: HookValues): ReturnType<typeof captureOption
   return wrapErrors('config-unreadable', 'invalid setting', () => captureOptions(values));
 }
 
+/** A hook command reads `redact-file` itself, so its secrets are never saved anywhere else. */
+type SettingName = Exclude<keyof CaptureSettings, 'fileSecrets'>;
+
 /** Converts the capture settings to environment variables for hook commands. */
 export function captureVariables(values: HookValues): Readonly<Record<string, string>> {
   const file = values['redact-file'];
-  const settings: Record<keyof CaptureSettings, string | boolean | readonly string[]> = {
+  const settings: Record<SettingName, string | boolean | readonly string[]> = {
     capture: values.capture,
     'capture-category': values['capture-category'],
     'redact-env': values['redact-env'],

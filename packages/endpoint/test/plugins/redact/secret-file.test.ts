@@ -1,0 +1,106 @@
+import { spawn, spawnSync } from 'node:child_process';
+import { rm, writeFile } from 'node:fs/promises';
+
+import { buildWire, tempDir } from '@aepkit/testkit';
+import { needs } from '@aepkit/testkit/system';
+import { expect, it, onTestFinished, vi } from 'vitest';
+
+import { REDACTION, redactPlugin } from '../../../src/plugins/redact/index.js';
+import { startPlugins } from '../../../src/testing.js';
+
+async function newFile(text?: string): Promise<string> {
+  const dir = await tempDir();
+  onTestFinished(() => dir.remove());
+  if (text !== undefined) await writeFile(dir.file('secrets'), text);
+  return dir.file('secrets');
+}
+
+async function start(file: string) {
+  const settings = { 'redact-at': 'ingest', 'redact-file': file };
+  const endpoint = await startPlugins([redactPlugin], { settings });
+  onTestFinished(() => endpoint.close());
+  const redaction = endpoint.service(REDACTION)!;
+  return {
+    endpoint,
+    redaction,
+    hide: (text: string) =>
+      redaction
+        .hideSecrets(text, { session: 's', sender: 'a' })
+        .replaceAll('[REDACTED:secret]', '§'),
+    async reloadWith(text: string) {
+      await writeFile(file, text);
+      await endpoint.configure({});
+    },
+  };
+}
+
+it('a reload adds the new lines of redact-file, also in a thread that is already running', async () => {
+  const { endpoint, reloadWith } = await start(await newFile('blue-horse\n'));
+  const data = { message: 'blue-horse green-llama' };
+  const emit = (seq: number) =>
+    endpoint.emit([buildWire({ seq, type: 'progress.status', capture: 'full', data }).event]);
+  await emit(0);
+  await reloadWith('blue-horse\ngreen-llama');
+  await emit(1);
+  expect(endpoint.events.map((event) => event.data?.message)).toEqual([
+    '[REDACTED:secret] green-llama',
+    '[REDACTED:secret] [REDACTED:secret]',
+  ]);
+});
+
+it.each([
+  ['empty', ''],
+  ['cut off', 'blue-horse\ngre'],
+  ['appended to without a line break', 'blue-horse\ngreen-llamared-panda\n'],
+  ['unusable', 'x'.repeat(9000)],
+])('known secrets survive a reload while redact-file is %s', async (_, text) => {
+  const { hide, reloadWith } = await start(await newFile('blue-horse\ngreen-llama'));
+  await reloadWith(text);
+  expect(hide('blue-horse green-llama')).toBe('§ §');
+  await reloadWith('gray-wolf\n');
+  expect(hide('blue-horse green-llama gray-wolf')).toBe('§ § §');
+});
+
+it('a missing redact-file neither loses its secrets nor fails the reload', async () => {
+  const file = await newFile('blue-horse\n');
+  const { endpoint, hide } = await start(file);
+  await rm(file);
+  await endpoint.configure({});
+  expect(hide('blue-horse')).toBe('§');
+});
+
+it('a line that was cut off gives way to the whole one, but a complete line stays', async () => {
+  const { hide, reloadWith } = await start(await newFile(''));
+  await reloadWith('blue\npost');
+  await reloadWith('');
+  expect(hide('blue post')).toBe('§ §');
+  await reloadWith('blue-horse\npostgres-4711\n');
+  expect(hide('blue post postgres-4711')).toBe('§ post §');
+});
+
+it('another redact-file adds to the secrets, and removing the setting forgets them', async () => {
+  const { endpoint, hide } = await start(await newFile('blue-horse\n'));
+  await endpoint.configure({ 'redact-file': await newFile('green-llama\n') });
+  expect(hide('blue-horse green-llama')).toBe('§ §');
+  await endpoint.configure({ 'redact-file': undefined });
+  expect(hide('blue-horse green-llama')).toBe('blue-horse green-llama');
+});
+
+it('other plugins are told about new secrets, but not about an unchanged file', async () => {
+  const { redaction, reloadWith } = await start(await newFile('blue-horse\n'));
+  const apply = vi.fn();
+  redaction.onChange(apply);
+  await reloadWith('blue-horse\n');
+  await reloadWith('green-llama\n');
+  expect(apply.mock.calls).toMatchObject([[{ fileSecrets: ['blue-horse', 'green-llama'] }]]);
+});
+
+it('a pipe is read once, and its secrets survive a reload', async () => {
+  needs('sh');
+  const pipe = await newFile();
+  spawnSync('mkfifo', [pipe]);
+  spawn('sh', ['-c', 'echo blue-horse > "$0"', pipe]);
+  const { endpoint, hide } = await start(pipe);
+  await endpoint.configure({ 'redact-pii': false });
+  expect(hide('blue-horse')).toBe('§');
+});
