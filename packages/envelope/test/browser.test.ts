@@ -16,6 +16,8 @@ const bundle = async (): Promise<{ code: string; imports: readonly string[] }> =
     format: 'iife',
     globalName: 'envelope',
     metafile: true,
+    // Drops the comments of dependencies, which may mention `Buffer`.
+    minifyWhitespace: true,
     // Keep Node built-ins as imports, so that the test sees them.
     external: ['node:*', 'fs', 'crypto', 'util', 'buffer', 'path', 'os', 'module'],
     logLevel: 'silent',
