@@ -12,7 +12,7 @@ const DEFAULT_PAYLOAD_COLUMNS = 160;
 /** Lines up the most frequent types. */
 const TYPE_COLUMNS = 'tool.requested'.length;
 /** A prefix is repeated for each member, so a long one would multiply the size of an Event. */
-const MAX_PREFIX_COLUMNS = 64;
+const MAX_PREFIX_CHARS = 64;
 
 /** Members that only wrap the content: a call's arguments and result, and usage by model. */
 const WRAPPER = /^(?:(?:args|result)(?:_redacted)?|models)$/;
@@ -20,7 +20,9 @@ const WRAPPER = /^(?:(?:args|result)(?:_redacted)?|models)$/;
 const ROUTINE = /^(?:duration_ms=|chars=|status=success$|trigger=user$)/;
 const ID_NAME = /^(?:tool\.call_id|message_id)$|_digest$/;
 /** A word that starts with a UUID, a ULID or a similar run, as in `ses_d5553d6d1ffeE0Kh`. */
-const ID_SHAPE = /^(?:[a-z]+_)?(?:[\da-f]{8}-[\da-f]{4}-|(?=(?:[a-z]*\d){3})[a-z\d]{16})\S*$/i;
+const ID_SHAPE = /^(?:[a-z]+_)?(?:[\da-f]{8}-[\da-f]{4}-|(?=(?:[a-z]*\d){3})[a-z\d]{16})[\w.-]*$/i;
+/** A vendor's type, other than an agent's messages (AEP-0007). */
+const CUSTOM_TYPE = /^x\.(?![^.]+\.message\.)/;
 /** Token counts and heartbeats are so frequent that they would drown out what happened. */
 const BOOKKEEPING = /\.run\.usage$|^agent\.heartbeat$/;
 const COLOR_CODE = /\u001b\[[\d;:]*m/g;
@@ -98,26 +100,27 @@ function typeColor(event: AepEvent): keyof typeof paint {
 
 /** Separates what people read from the details that they only look up, with ids at the very end. */
 function splitPayload({ type, subject = '', data = {} }: AepEvent) {
+  // In an app's own Event, an order's number or a list of items may be the whole point.
+  const isCustom = CUSTOM_TYPE.test(type);
+  const looksLikeId = (text: string): boolean => !isCustom && ID_SHAPE.test(text);
   const isMessageId = subject === data.message_id;
-  const title =
-    subject === '' || isMessageId || ID_SHAPE.test(subject) ? [] : [escapeText(subject)];
+  const title = subject === '' || isMessageId || looksLikeId(subject) ? [] : [escapeText(subject)];
   const content: Field[] = [];
   const routine: Field[] = [];
   const ids: Field[] = [];
-  function add(field: Field): void {
-    if (ID_NAME.test(field.name) || ID_SHAPE.test(field.value)) ids.push(field);
-    else if (ROUTINE.test(fieldText(field))) routine.push(field);
+  function add(field: Field, isList: boolean): void {
+    if (ID_NAME.test(field.name) || looksLikeId(field.value)) ids.push(field);
+    else if ((isList && !isCustom) || ROUTINE.test(fieldText(field))) routine.push(field);
     else if (field.name !== 'tool.name' || field.value !== title[0]) content.push(field);
   }
 
   for (const [member, value] of Object.entries(data)) {
-    if (WRAPPER.test(member)) {
-      const name = member.replace('_redacted', '');
-      // The original says all that its redacted copy does.
-      if (name !== member && Object.hasOwn(data, name)) continue;
+    const name = member.replace('_redacted', '');
+    if (!WRAPPER.test(member)) {
+      for (const field of flatten(member, value)) add(field, Array.isArray(value));
+    } else if (name === member || !Object.hasOwn(data, name)) {
+      // A redacted copy is skipped if the original is there.
       for (const field of flatten(name, [value])) content.push(field);
-    } else if (!Array.isArray(value)) {
-      flatten(member, value).forEach(add);
     }
   }
   if (title.length === 0 && !isMessageId) ids.push(...flatten('subject', subject));
@@ -129,15 +132,16 @@ function splitPayload({ type, subject = '', data = {} }: AepEvent) {
 
 /** Returns the scalars that aren't empty. Objects in a list don't repeat the name of the list. */
 function flatten(name: string, value: unknown): Field[] {
+  const parent = name.length > MAX_PREFIX_CHARS ? `${name.slice(0, MAX_PREFIX_CHARS)}…` : name;
   if (Array.isArray(value)) {
     const words = value.filter((item) => typeof item !== 'object');
     const nested: unknown[] = value.filter((item) => typeof item === 'object');
     return [words.join(' '), ...nested].flatMap((item) =>
-      flatten(isObject(item) ? '' : clip(name, MAX_PREFIX_COLUMNS), item),
+      flatten(isObject(item) ? '' : parent, item),
     );
   }
   if (isObject(value)) {
-    const prefix = name && `${clip(name, MAX_PREFIX_COLUMNS)}.`;
+    const prefix = parent && `${parent}.`;
     return Object.entries(value).flatMap(([member, item]) => flatten(prefix + member, item));
   }
   const text = String((value as string | number | boolean | null) ?? '')

@@ -30,7 +30,7 @@ function line(members: Members, columns?: number, lastSession?: string): string 
 
 /** Returns what follows the Event's type. */
 function payload(members: Members, columns?: number): string {
-  const type = (members.type ?? 'x.acme.job.done') as string;
+  const type = (members.type ?? 'tool.completed') as string;
   return (
     line({ ...members, type }, columns)
       .split(type)[1]
@@ -43,7 +43,7 @@ describe('the fields of a line', () => {
     const mandatory = registry.filter(({ status }) => status === 'mandatory');
     expect(mandatory).toHaveLength(14);
     for (const { type } of mandatory) {
-      const text = line({ type, subject: 'Bash', data: { reason: 'error', n: 3, list: [1] } });
+      const text = line({ type, subject: 'Bash', data: { reason: 'error', n: 3 } });
       expect(text).toContain(` ${SESSION} ${type} Bash reason=error n=3`);
     }
   });
@@ -133,6 +133,25 @@ describe('the fields of a line', () => {
       `listS3BucketObjects order_id=A-1002 note=${ULID} failed n=1`,
     ],
     [
+      'a list comes after the content',
+      { data: { options: [{ id: 'allow' }], respond_via: ['control', 'oob'], prompt: 'Pay?' } },
+      'prompt=Pay? id=allow respond_via=control oob',
+    ],
+    [
+      "in an app's own type, lists and what looks like an id stay in front",
+      {
+        type: 'x.shop.order.placed',
+        subject: ULID,
+        data: { items: ['tea', 'cup'], commit: DIGEST, n: 1 },
+      },
+      `${ULID} items=tea cup commit=${DIGEST} n=1`,
+    ],
+    [
+      "the id of an agent's message comes last",
+      { type: 'x.aepkit.message.delta', subject: `${ULID}-0`, data: { text: 'Hi' } },
+      `text=Hi subject=${ULID}-0`,
+    ],
+    [
       "an argument stays in front, even if it's an id",
       { data: { args: { task_id: ULID, wait: true } } },
       `task_id=${ULID} wait=true`,
@@ -153,9 +172,9 @@ describe('the fields of a line', () => {
     expect(text).toContain(String.raw`\x1b[2J\u202e`);
   });
 
-  it("a long name isn't repeated for each of its members", () => {
+  it.each(['x', '\u0301'])("a long name isn't repeated for each of its members: %#", (char) => {
     const members = Object.fromEntries(Array.from({ length: 100 }, (_, index) => [`n${index}`, 1]));
-    expect(line({ data: { ['x'.repeat(10_000)]: members } }).length).toBeLessThan(10_000);
+    expect(line({ data: { [char.repeat(10_000)]: members } }).length).toBeLessThan(10_000);
   });
 });
 
