@@ -1,3 +1,4 @@
+import { isNumbered } from '@aepkit/adapters/kit';
 import { type AepEvent, timeMs } from '@aepkit/envelope';
 import { vendorName } from '@aepkit/model/activity';
 import { ownString } from '@aepkit/utils';
@@ -12,6 +13,17 @@ export function toCallSignature({ data }: AepEvent): string | undefined {
   return digest === undefined || ownString(data?.tool, 'call_id') !== undefined
     ? undefined
     : `${ownString(data?.tool, 'name')} ${digest}`;
+}
+
+/**
+ * Returns a key for an imported Event of a call with a numbered id, since earlier versions gave it
+ * another Event id. A denial shares its key with the marker that accompanies it.
+ */
+export function toNumberedCallKey({ type, time, data }: AepEvent): string | undefined {
+  const call = ownString(data?.tool, 'call_id');
+  if (call === undefined || !isNumbered(call)) return undefined;
+  const kind = vendorName(type) === undefined ? type : 'marker';
+  return `${kind} ${call} ${ownString(data, 'subagent')} ${time}`;
 }
 
 /** Returns a key for a turn's start or end, or for the marker of an unfinished call. */

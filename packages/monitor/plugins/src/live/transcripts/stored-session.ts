@@ -6,7 +6,7 @@ import { plainType, type VendorName, vendorName, vendorType } from '@aepkit/mode
 import { defined, ownString } from '@aepkit/utils';
 
 import { isImported } from '../ingest/step-ids.js';
-import { toBoundary, toCallSignature, toMatchKey } from './match-keys.js';
+import { toBoundary, toCallSignature, toMatchKey, toNumberedCallKey } from './match-keys.js';
 
 /** The maximum gap between a hook call and the matching transcript line. */
 const MATCH_WINDOW_MS = 5000;
@@ -67,6 +67,8 @@ export class StoredSession {
   readonly #starts = new Map<string, number>();
   /** The times of previously imported starts and ends, by {@link toBoundary}. */
   readonly #imported = new Map<string, number>();
+  /** The ids of previously imported Events, by {@link toNumberedCallKey}. */
+  readonly #importedCalls = new Map<string, string>();
   /** The end times of all previously imported turns. */
   readonly #endTimes = new Set<number>();
   /**
@@ -156,6 +158,11 @@ export class StoredSession {
    * Instead, a turn starts and ends only once, and a later end becomes a correction.
    */
   #toAddition(event: AepEvent): AepEvent | undefined {
+    const storedId = this.#importedCalls.get(toNumberedCallKey(event) ?? '');
+    if (storedId !== undefined && !addsToResult(event)) {
+      this.#equivalents.set(event.id, storedId);
+      return undefined;
+    }
     const storedAt = this.#imported.get(toBoundary(event) ?? '');
     return storedAt === undefined ? event : this.#toCorrection(event, storedAt);
   }
@@ -198,6 +205,8 @@ export class StoredSession {
   #addImported(event: AepEvent): void {
     const boundary = toBoundary(event);
     if (boundary !== undefined) this.#imported.set(boundary, timeMs(event.time));
+    const callKey = toNumberedCallKey(event);
+    if (callKey !== undefined) this.#importedCalls.set(callKey, event.id);
     if (CORRECTIONS.has(event.type)) this.#endTimes.add(timeMs(event.time));
   }
 
@@ -238,16 +247,11 @@ export class StoredSession {
 
   #withStoredLinks(event: AepEvent): AepEvent {
     const { run, cause } = event;
-    if (run === undefined) return event;
-    if (event.type === 'run.started' && !this.#reported.has(`run ${run}`)) {
+    if (event.type === 'run.started' && run !== undefined && !this.#reported.has(`run ${run}`)) {
       this.#matchRunByTime(run, timeMs(event.time));
     }
-    const storedCause = cause === undefined ? undefined : this.#equivalents.get(cause);
-    return {
-      ...event,
-      run: this.#runs.get(run) ?? run,
-      ...(storedCause === undefined ? {} : { cause: storedCause }),
-    };
+    const links = { run: this.#runs.get(run ?? ''), cause: this.#equivalents.get(cause ?? '') };
+    return { ...event, ...defined(links) };
   }
 
   #matchRunByTime(run: string, time: number): void {

@@ -32,14 +32,18 @@ const LINES = [
 ].map((line) => JSON.stringify(line));
 
 /** Adds what is new in some lines of a finished file to the stored Events. */
-async function importLines(stored: AepEvent[], lines: readonly string[], hasRules = true) {
+async function importLines(
+  stored: AepEvent[],
+  lines: readonly string[],
+  { hasRules = true, stepPrefix = '' } = {},
+) {
   const plain = transcript.createReader();
   const reader = hasRules ? withRules(plain, adapter) : plain;
   const hooks = adapter.create({ host: 'box', ceiling: 'full', namedRuns: true });
   const steps = [...lines.flatMap((line) => reader.read(line) ?? []), ...reader.end()];
   const events = steps.flatMap(({ id, payload, time, events }) =>
     hooks.handle(payload, {
-      idempotencyKey: toStepIdempotencyKey(adapter.agent, id),
+      idempotencyKey: toStepIdempotencyKey(adapter.agent, stepPrefix + id),
       time,
       events,
     }),
@@ -67,9 +71,32 @@ function expectNothingTwice(stored: readonly AepEvent[]): void {
 
 it('a file that was imported without the rules gains nothing twice with them', async () => {
   const stored: AepEvent[] = [];
-  await importLines(stored, LINES, false);
+  await importLines(stored, LINES, { hasRules: false });
   await importLines(stored, LINES);
   expectNothingTwice(stored);
+});
+
+it('calls with numbered ids count once, even if an earlier version gave their steps other ids', async () => {
+  const start = (seconds: number, toolCallId: string) =>
+    c.line(seconds, 'tool.execution_start', { toolCallId, toolName: 'bash' });
+  const end = (seconds: number, toolCallId: string) =>
+    c.line(seconds, 'tool.execution_complete', { toolCallId, result: { content: 'ok' } });
+  const lines = [
+    c.header,
+    c.line(1, 'user.message', { content: 'Build.' }),
+    start(2, 'call_0'),
+    end(3, 'call_0'),
+    start(4, 'call_1'),
+    end(5, 'call_1'),
+  ].map((line) => JSON.stringify(line));
+  const stored: AepEvent[] = [];
+  await importLines(stored, lines.slice(0, -1), { stepPrefix: 'old' });
+  await importLines(stored, lines);
+
+  const starts = stored.filter(({ type }) => type === 'tool.requested');
+  const ends = stored.filter(({ type }) => type === 'tool.completed');
+  expect(starts).toHaveLength(2);
+  expect(ends.map(({ cause }) => cause)).toEqual(starts.map(({ id }) => id));
 });
 
 it.each(LINES.map((_, index) => index + 1))(
