@@ -15,6 +15,7 @@ it.for<[name: string, tool: string, result: unknown, shown: string]>([
   ['a silent command', 'Bash', { stdout: '', ...QUIET, noOutputExpected: true }, ''],
   ['a command that edits', 'Bash', { stdout: 'ok', diffs: [{ path: 'a.js' }] }, 'ok'],
   ['a colored output', 'bash', '\u001b[32mpass\u001b[0m\r\n1%\r2%', 'pass\n1%\n2%'],
+  ['colors from tput', 'bash', '\u001b[38:5:2mpass\u001b(B\u001b[m (B)', 'pass (B)'],
   [
     'a search',
     'Grep',
