@@ -29,6 +29,11 @@ export function isNumbered(id: string): boolean {
   return /(?:^|[:_.-])\d{1,4}$/.test(id);
 }
 
+/** Returns the id that the agent gave a stored call. */
+export function toAgentCallId(id: string): string {
+  return id.replace(SUFFIX, '');
+}
+
 /** Tells one session's calls apart, even if their ids repeat. */
 export class CallIds {
   /** The latest calls, in the order that they were reported, by the agent's id. */
@@ -38,10 +43,12 @@ export class CallIds {
   restore({ type, data }: AepEvent, time: number): void {
     const id = callIdOf(data);
     if (id === undefined) return;
-    const call = this.#calls.get(id.replace(SUFFIX, ''))?.find((each) => each.id === id);
     const isEnd = TOOL_ENDS.has(type) || vendorName(type) === UNFINISHED;
-    if (call === undefined && type === 'tool.requested') this.#add(toCall(id, data, time));
-    if (call !== undefined && isEnd) call.endedAt = time;
+    if (!isEnd && type !== 'tool.requested') return;
+    // Qwen Code starts a call that needs permission without an id, so only its end has one.
+    const known = this.#calls.get(toAgentCallId(id))?.find((each) => each.id === id);
+    const call = known ?? this.#add(toCall(id, data, time));
+    if (isEnd) call.endedAt = time;
   }
 
   /**
@@ -58,13 +65,13 @@ export class CallIds {
       const uniqueId =
         event.type === 'tool.requested'
           ? this.#start(toCall(id, event.data, record.time), run)
-          : this.#find(id, record.time, event);
+          : this.find(id, record.time, event);
       if (uniqueId === id) return event;
       renamed = uniqueId;
       return withCallId(event, uniqueId);
     });
     const endedCalls = record.endedCalls?.map((id) => {
-      const uniqueId = this.#find(id, record.time);
+      const uniqueId = this.find(id, record.time);
       if (uniqueId !== id) renamed = uniqueId;
       return uniqueId;
     });
@@ -90,31 +97,33 @@ export class CallIds {
   }
 
   /** Returns the id of the call that a result, a request or a decision refers to. */
-  #find(id: string, time: number, event?: RecordedEvent): string {
+  find(id: string, time: number, event?: RecordedEvent): string {
     const started = (this.#calls.get(id) ?? []).filter(({ startedAt }) => startedAt <= time);
     // Parallel subagents can use an id at once. Requests don't say which subagent is asking.
-    const call =
+    const calls =
       event?.type.startsWith('tool.') === true
-        ? started.findLast(({ subagent }) => subagent === ownString(event.data, 'subagent'))
-        : started.findLast(({ digest, endedAt }) => !endedAt && digest === event?.tool?.input);
-    return (call ?? started.at(-1))?.id ?? id;
+        ? started.filter(({ subagent }) => subagent === ownString(event.data, 'subagent'))
+        : started;
+    const call = calls.findLast(({ digest, endedAt }) => !endedAt && digest === event?.tool?.input);
+    return (call ?? calls.at(-1) ?? started.at(-1))?.id ?? id;
   }
 
-  #add(call: Call): void {
-    const agentId = call.id.replace(SUFFIX, '');
+  #add(call: Call): Call {
+    const agentId = toAgentCallId(call.id);
     const calls = [...(this.#calls.get(agentId) ?? []), call];
     this.#calls.set(agentId, calls.slice(-MAX_CALLS_PER_ID));
+    return call;
   }
 }
 
 /**
  * Hooks that are installed twice report a call again while it runs, and a transcript's copy keeps
- * its time. A new call only starts once the same agent's previous one has ended.
+ * its time. Neither changes the input.
  */
 function isSameCall({ id, startedAt, subagent, digest }: Call, earlier: Call): boolean {
-  const hasOtherInput = digest !== undefined && (earlier.digest ?? digest) !== digest;
+  if (digest !== undefined && (earlier.digest ?? digest) !== digest) return false;
   // A random id that comes back with the same input is a copy, whatever its time.
-  if (!hasOtherInput && (startedAt === earlier.startedAt || !isNumbered(id))) return true;
+  if (startedAt === earlier.startedAt || !isNumbered(id)) return true;
   return subagent === earlier.subagent && startedAt < (earlier.endedAt ?? Infinity);
 }
 

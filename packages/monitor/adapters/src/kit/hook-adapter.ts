@@ -241,6 +241,20 @@ export class HookAdapter {
     return (this.#sessions.get(session)?.openCalls().length ?? 0) > 0;
   }
 
+  /** @internal Returns the digests of a placed record's commands, by their calls' stored ids. */
+  commandDigests({
+    session,
+    time,
+    events,
+  }: HookRecord): (readonly [callId: string, digest: string])[] {
+    const { callIds } = this.#getOrCreateSession(session);
+    return events.flatMap((event) => {
+      const { call, command } = event.tool ?? {};
+      if (call === undefined || command === undefined) return [];
+      return [[callIds.find(call, time, event), command] as const];
+    });
+  }
+
   /** Returns the id of the open run, if any. */
   openRun(session: string): string | undefined {
     return this.#sessions.get(session)?.run?.id;

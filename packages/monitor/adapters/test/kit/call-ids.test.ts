@@ -3,8 +3,9 @@ import { ownString } from '@aepkit/utils';
 import { expect, it } from 'vitest';
 
 import { adapter as claude } from '../../src/claude-code/index.js';
+import { adapter as codex } from '../../src/codex/index.js';
 import { adapter as kimi } from '../../src/kimi-code/index.js';
-import { type AdapterDefinition, SessionCalls } from '../../src/kit/index.js';
+import { type AdapterDefinition, type PlaceOptions, SessionCalls } from '../../src/kit/index.js';
 import { adapter as opencode } from '../../src/opencode/index.js';
 import { adapter as qwen } from '../../src/qwen-code/index.js';
 
@@ -15,8 +16,8 @@ function createSession(definition: AdapterDefinition) {
   const events: AepEvent[] = [];
   let adapter = create();
   let now = 1000;
-  function send(payload: object, time = (now += 10)): void {
-    const made = adapter.handle({ session_id: 's', ...payload }, { time });
+  function send(payload: object, time = (now += 10), options: PlaceOptions = {}): void {
+    const made = adapter.place(adapter.read({ session_id: 's', ...payload }, { time }), options);
     events.push(...made.map(({ event }) => event));
   }
   const bash = (hook: string, command: string, time?: number): void => {
@@ -102,6 +103,74 @@ it('a permission prompt and its denial belong to the latest call with their id',
     ['#1', 'rm x', 'attention.requested', 'x.kimi-code.tool.unfinished'],
     ['#2', 'ls'],
   ]);
+});
+
+it('a call without an end takes neither the next call with its id nor its result', () => {
+  const hooks = createSession(claude);
+  hooks.bash('PreToolUse', 'rm x');
+  hooks.bash('PreToolUse', 'ls');
+  hooks.bash('PostToolUse', 'ls');
+  expect(hooks.calls()).toEqual([
+    ['', 'rm x'],
+    ['#1', 'ls', DONE],
+  ]);
+
+  const { plugin, calls } = createSession(opencode);
+  const session = plugin();
+  session.startTurn('t1', 'Go');
+  for (const command of ['rm x', 'ls']) session.startCall(ID, 'bash', input(command));
+  session.endCall(ID, 'completed', 'ok');
+  expect(calls()).toEqual([
+    ['', 'rm x'],
+    ['#t1.1', 'ls', DONE],
+  ]);
+});
+
+it('a result goes to the open call with its input, or to the latest if it was rewritten', () => {
+  const { bash, calls } = createSession(claude);
+  for (const command of ['make', 'ls']) bash('PreToolUse', command);
+  for (const command of ['make', 'ls -a']) bash('PostToolUse', command);
+  expect(calls()).toEqual([
+    ['', 'make', DONE],
+    ['#1', 'ls', DONE],
+  ]);
+});
+
+it('calls that Qwen Code starts without an id keep their results after a restart', async () => {
+  const { send, bash, calls, restart } = createSession(qwen);
+  for (const command of ['make', 'ls']) {
+    send({ hook_event_name: 'PermissionRequest', tool_name: 'Bash', tool_input: { command } });
+    bash('PreToolUse', command);
+    bash('PostToolUse', command);
+    await restart();
+  }
+  expect(calls().map((call) => call.at(-1))).toEqual([DONE, DONE]);
+});
+
+it.each([
+  ['was running', [{ value: ID, startedAt: 2000 }], []],
+  ['never started', [], [{ option: 'deny' }]],
+])('an interrupt finds that a command with a repeated id %s', (_name, commands, answers) => {
+  const { send, bash, events } = createSession(codex);
+  send({ hook_event_name: 'UserPromptSubmit', prompt: 'Go', turn_id: 't1' });
+  bash('PreToolUse', 'ls');
+  bash('PostToolUse', 'ls');
+  bash('PreToolUse', 'deploy');
+  bash('PermissionRequest', 'deploy');
+  send({ hook_event_name: 'Interrupt', turn_id: 't1' }, undefined, { commands });
+  expect(events.flatMap(({ data }) => data?.answer ?? [])).toEqual(answers);
+});
+
+it("a command's digest is listed under its call's stored id", () => {
+  const adapter = claude.create({ host: 'box', ceiling: 'full' });
+  const digests = ['make', 'ls'].flatMap((command) => {
+    const call = { tool_use_id: ID, tool_name: 'Bash', tool_input: { command, description: 'Go' } };
+    adapter.handle({ session_id: 's', hook_event_name: 'PreToolUse', ...call });
+    const record = adapter.read({ session_id: 's', hook_event_name: 'PostToolUse', ...call });
+    adapter.place(record);
+    return adapter.commandDigests(record);
+  });
+  expect(digests.map(([id]) => id)).toEqual([ID, `${ID}#1`]);
 });
 
 it('a plugin counts repeats within their turn, also after a resume', () => {

@@ -96,8 +96,9 @@ export class Trackers {
       this.#follow({ agent, session, levels: { ceiling, ceilings }, isAgentProcess: false });
     if (tracker === undefined) return;
 
-    const isLive = this.#deps.adapters.get(agent)?.isLive(session) === true;
-    tracker.hookCalled(record, { isLive });
+    const adapter = this.#deps.adapters.get(agent);
+    tracker.hookCalled(record, { isLive: adapter?.isLive(session) === true });
+    tracker.addCommandDigests(adapter?.commandDigests(record));
     if (tracker.hasEnded) plugin.release();
     if (hasEvent(record, 'run.started')) this.#signals.set(agent, tracker.signals);
     const start = events.find(({ type }) => type === 'session.started');
