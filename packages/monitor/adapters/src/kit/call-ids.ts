@@ -118,13 +118,14 @@ export class CallIds {
 
 /**
  * Hooks that are installed twice report a call again while it runs, and a transcript's copy keeps
- * its time. Neither changes the input.
+ * its time.
  */
 function isSameCall({ id, startedAt, subagent, digest }: Call, earlier: Call): boolean {
-  if (digest !== undefined && (earlier.digest ?? digest) !== digest) return false;
-  // A random id that comes back with the same input is a copy, whatever its time.
-  if (startedAt === earlier.startedAt || !isNumbered(id)) return true;
-  return subagent === earlier.subagent && startedAt < (earlier.endedAt ?? Infinity);
+  const hasSameInput = digest === undefined || (earlier.digest ?? digest) === digest;
+  const isRunning = subagent === earlier.subagent && startedAt < (earlier.endedAt ?? Infinity);
+  // A random id hardly ever comes back for a new call, so there either sign is enough.
+  if (!isNumbered(id)) return hasSameInput || isRunning;
+  return hasSameInput && (isRunning || startedAt === earlier.startedAt);
 }
 
 function callIdOf(data: JsonObject | undefined): string | undefined {

@@ -126,6 +126,20 @@ it('a call without an end takes neither the next call with its id nor its result
   ]);
 });
 
+it('a running call with a random id counts once, even if another hook rewrites its input', () => {
+  const id = 'toolu_01Xq7TfLm3RwZk9BvN2cHd5s';
+  const hooks = createSession(claude);
+  const { plugin, calls } = createSession(opencode);
+  const session = plugin();
+  session.startTurn('t1', 'Go');
+  for (const command of ['ls', 'ls -a']) {
+    const call = { tool_use_id: id, tool_name: 'Bash', tool_input: input(command) };
+    hooks.send({ hook_event_name: 'PreToolUse', ...call });
+    session.startCall(id, 'bash', input(command));
+  }
+  expect([hooks.calls().length, calls().length]).toEqual([1, 1]);
+});
+
 it('a result goes to the open call with its input, or to the latest if it was rewritten', () => {
   const { bash, calls } = createSession(claude);
   for (const command of ['make', 'ls']) bash('PreToolUse', command);
