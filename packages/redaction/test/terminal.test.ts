@@ -33,19 +33,22 @@ const MOVES = Object.entries({
   'a spinner with backspaces': ' |\b/\b-\b',
 });
 
-const spell = (prefix: string, radix: number, digits: number) => (text: string) =>
-  text.replace(/[\0-\x1f\x80-\x9f\\]/g, (character) =>
-    character === '\\'
-      ? '\\\\'
-      : prefix + character.charCodeAt(0).toString(radix).padStart(digits, '0'),
-  );
+const spell =
+  (prefix: string, digits: number, suffix = '') =>
+  (text: string) =>
+    text.replace(/[\0-\x1f\x80-\x9f\\]/g, (character) =>
+      character === '\\'
+        ? '\\\\'
+        : prefix + character.charCodeAt(0).toString(16).padStart(digits, '0') + suffix,
+    );
 const inJson = (text: string): string => JSON.stringify(text).slice(1, -1);
 
 describe.each<[string, (text: string) => string]>([
   ['as they are', (text) => text],
   ['in truncated JSON', inJson],
   ['in JSON that is escaped twice', (text) => inJson(inJson(text))],
-  ['as Python prints them', spell('\\x', 16, 2)],
+  ['as Python prints them', spell('\\x', 2)],
+  ['as Rust prints them', spell('\\u{', 1, '}')],
   [
     'in a shell script',
     (text) => text.replaceAll('\\', '\\\\').replaceAll('\x1b', '\\033').replaceAll('\x07', '\\a'),
