@@ -69,21 +69,28 @@ it('a missing redact-file neither loses its secrets nor fails the reload', async
   expect(hide('blue-horse')).toBe('§');
 });
 
-it('a line that was cut off gives way to the whole one, but a complete line stays', async () => {
+it('a last line without a line break stays secret when a longer one replaces it', async () => {
   const { hide, reloadWith } = await start(await newFile(''));
-  await reloadWith('blue\npost');
-  await reloadWith('');
-  expect(hide('blue post')).toBe('§ §');
-  await reloadWith('blue-horse\npostgres-4711\n');
-  expect(hide('blue post postgres-4711')).toBe('§ post §');
+  await reloadWith('hunter22');
+  await reloadWith('hunter22b\n');
+  expect(hide('hunter22 hunter22b')).toBe('§ §');
 });
 
-it('another redact-file adds to the secrets, and removing the setting forgets them', async () => {
+it('the start of a half-written line hides ordinary text only from four characters on', async () => {
+  const { hide, reloadWith } = await start(await newFile(''));
+  await reloadWith('pos');
+  expect(hide('a poster')).toBe('a poster');
+  await reloadWith('post');
+  await reloadWith('postgres-4711\n');
+  expect(hide('a poster postgres-4711')).toBe('a §er §');
+});
+
+it('another redact-file adds to the secrets, and removing the setting keeps them', async () => {
   const { endpoint, hide } = await start(await newFile('blue-horse\n'));
   await endpoint.configure({ 'redact-file': await newFile('green-llama\n') });
   expect(hide('blue-horse green-llama')).toBe('§ §');
   await endpoint.configure({ 'redact-file': undefined });
-  expect(hide('blue-horse green-llama')).toBe('blue-horse green-llama');
+  expect(hide('blue-horse green-llama')).toBe('§ §');
 });
 
 it('other plugins are told about new secrets, but not about an unchanged file', async () => {
