@@ -13,7 +13,7 @@ import { HookServer } from './hooks/hook-server.js';
 import { HookRoute } from './hooks/route.js';
 import { HOOKS } from './ingest/hook-principal.js';
 import { createIngest, type Ingest, type IngestDeps } from './ingest/index.js';
-import { approvalTimes } from './ingest/setting-values.js';
+import { approvalTimes, isSameForCommands } from './ingest/setting-values.js';
 import type { HookValues } from './ingest/settings.js';
 import { lowerCommand } from './ingest/stored-commands.js';
 import { Reconciler } from './session/reconciler.js';
@@ -58,7 +58,10 @@ export async function wireHooks(deps: WiringDeps, values: HookValues) {
   /** The steps that can fail come first, so that a failure leaves the old settings in effect. */
   async function reload(newValues: HookValues): Promise<void> {
     const config = ingest.adapters.loadConfig(newValues);
-    await server.writeSettings(config.values);
+    // New lines in `redact-file` must apply even on a full disk.
+    if (!isSameForCommands(config.values, ingest.adapters.config.values)) {
+      await server.writeSettings(config.values);
+    }
     ingest.adapters.apply(config);
     ingest.traces.reload();
   }

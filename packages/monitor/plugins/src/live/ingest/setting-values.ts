@@ -1,4 +1,5 @@
 import { resolve } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
 
 import { captureOptions, type CaptureSettings } from '@aepkit/agents/hook-client/protocol';
 import { variableName } from '@aepkit/config/internal';
@@ -34,6 +35,11 @@ export function captureVariables(values: HookValues): Readonly<Record<string, st
   return Object.fromEntries(
     Object.entries(settings).map(([key, value]) => [variableName(key), String(value)]),
   );
+}
+
+/** Whether hook commands would be given the same settings. */
+export function isSameForCommands(a: HookValues, b: HookValues): boolean {
+  return a.autostart === b.autostart && isDeepStrictEqual(captureVariables(a), captureVariables(b));
 }
 
 /**

@@ -1,9 +1,9 @@
-import { mkdir, readFile, rm } from 'node:fs/promises';
+import { mkdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 
 import { fakeService } from '@aepkit/endpoint/testing';
 import { createId } from '@aepkit/envelope';
-import { watchLogger } from '@aepkit/testkit';
+import { tempDir, watchLogger } from '@aepkit/testkit';
 import { expect, it } from 'vitest';
 
 import { PROGRAM } from '../../../src/live/index.js';
@@ -89,4 +89,15 @@ it('the old capture level stays in force if hook commands cannot be told the new
   await mkdir(commandSettings(live));
   await expect(live.configure({ capture: 'full' })).rejects.toThrow();
   expect((await storePrompt(live, 'Say hello'))?.capture).toBe('metadata');
+});
+
+it("a new line in redact-file applies even if the hook commands' settings cannot be written", async () => {
+  await using dir = await tempDir();
+  await writeFile(dir.file('secrets'), '');
+  await using live = await startLive({ capture: 'redacted', 'redact-file': dir.file('secrets') });
+  await rm(commandSettings(live));
+  await mkdir(commandSettings(live));
+  await writeFile(dir.file('secrets'), 'blue-horse\n');
+  await live.configure({});
+  expect((await storePrompt(live, 'a blue-horse'))?.data?.prompt).toBe('a [REDACTED:secret]');
 });
