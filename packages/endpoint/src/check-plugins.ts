@@ -57,7 +57,7 @@ export function checkShape(value: unknown): Plugin {
 /** Validates what `setup` returned. */
 export function checkLifecycle(value: unknown): void {
   if (value === undefined) return;
-  const steps = ['start', 'ready', 'describe', 'reload', 'reread', 'stop', 'close'];
+  const steps = ['start', 'ready', 'describe', 'check', 'reload', 'reread', 'stop', 'close'];
   const isLifecycle = isObject(value) && steps.every((step) => isOptionalFunction(value[step]));
   assertShape(
     isLifecycle,

@@ -66,10 +66,10 @@ export async function runEndpoint(options: RunOptions): Promise<number> {
   // Register during startup, because an unhandled SIGHUP kills the process.
   onReloadSignal(async () => {
     try {
-      await (await starting).reload();
+      const problems = await (await starting).reload();
       const next = loadSettings(settings, sources);
       logger.level = chooseLevel(next);
-      report(formatReloadMessage(findRestartKeys(configuration, next.values)));
+      report(formatReloadMessage(problems, findRestartKeys(configuration, next.values)));
     } catch (error) {
       report(`keeps its old settings: ${errorMessage(error)}`);
     }
@@ -130,10 +130,12 @@ function createStopPlugin(stop: () => void): Plugin {
   });
 }
 
-/** Describes a reload, including any changes that need a restart. */
-function formatReloadMessage(restartKeys: readonly string[]): string {
-  if (restartKeys.length === 0) return 'reloaded its settings';
-  return `reloaded its settings. Restart it to apply: ${restartKeys.join(', ')}`;
+/** Describes a reload, including any files that failed, and any changes that need a restart. */
+function formatReloadMessage(problems: readonly string[], restartKeys: readonly string[]): string {
+  const failed = problems.length === 0 ? '' : `, but ${problems.join('; ')}`;
+  const restart =
+    restartKeys.length === 0 ? '' : `. Restart it to apply: ${restartKeys.join(', ')}`;
+  return `reloaded its settings${failed}${restart}`;
 }
 
 /** Calls `reload` on SIGHUP, unless the terminal has closed, which should still end the process. */

@@ -35,6 +35,24 @@ it('saving the settings file names the changes that need a restart, and no other
   await writeFile(env.AEP_CONFIG, '');
 });
 
+it('SIGHUP says why it could not read redact-file again', async () => {
+  needs('signals');
+  await using dir = await tempDir();
+  const file = dir.file('secrets');
+  await writeFile(file, 'blue-horse\n');
+  const { process } = await startMonitor(aepIn(dir.path), ['--redact-file', file]);
+  try {
+    await writeFile(file, `blue-horse\n${'x'.repeat(9000)}`);
+    process.child.kill('SIGHUP');
+    const [line] = await process.output(/reloaded its settings.*\n/);
+    expect(line).toMatch(
+      /, but cannot reload redact-file.*: line 2 is longer than 8192 characters/,
+    );
+  } finally {
+    await process.stop();
+  }
+});
+
 it('SIGHUP applies settings, names those that need a restart, survives a broken file, and keeps streams', async () => {
   needs('signals');
   const reload = async (settings: string, message: RegExp): Promise<number> => {

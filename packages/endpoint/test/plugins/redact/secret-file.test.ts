@@ -61,12 +61,12 @@ it.each([
   expect(hide('blue-horse green-llama gray-wolf')).toBe('§ § §');
 });
 
-it('a missing redact-file neither loses its secrets nor fails the reload', async () => {
+it('a missing redact-file neither loses its secrets nor holds up other settings', async () => {
   const file = await newFile('blue-horse\n');
   const { endpoint, hide } = await start(file);
   await rm(file);
-  await endpoint.configure({});
-  expect(hide('blue-horse')).toBe('§');
+  await endpoint.configure({ 'redact-pattern': ['green-llama'] });
+  expect(hide('blue-horse green-llama')).toBe('§ §');
 });
 
 it('a last line without a line break stays secret when a longer one replaces it', async () => {
