@@ -21,8 +21,8 @@ const ROUTINE = /^(?:duration_ms=|chars=|status=success$|trigger=user$)/;
 const ID_NAME = /^(?:tool\.call_id|message_id)$|_digest$/;
 /** A word that starts with a UUID, a ULID or a similar run, as in `ses_d5553d6d1ffeE0Kh`. */
 const ID_SHAPE = /^(?:[a-z]+_)?(?:[\da-f]{8}-[\da-f]{4}-|(?=(?:[a-z]*\d){3})[a-z\d]{16})[\w.-]*$/i;
-/** A vendor's type, other than an agent's messages (AEP-0007). */
-const CUSTOM_TYPE = /^x\.(?![^.]+\.message\.)/;
+/** A vendor's type, unless it's about an agent's session, turn, call or message. */
+const CUSTOM_TYPE = /^x\.(?![^.]+\.(?:session|run|tool|message)\.)/;
 /** Token counts and heartbeats are so frequent that they would drown out what happened. */
 const BOOKKEEPING = /\.run\.usage$|^agent\.heartbeat$/;
 const COLOR_CODE = /\u001b\[[\d;:]*m/g;

@@ -152,6 +152,11 @@ describe('the fields of a line', () => {
       `text=Hi subject=${ULID}-0`,
     ],
     [
+      "an id in a vendor's Event about a call comes last",
+      { type: 'x.codex.tool.status', data: { subagent: SESSION, status: 'error' } },
+      `status=error subagent=${SESSION}`,
+    ],
+    [
       "an argument stays in front, even if it's an id",
       { data: { args: { task_id: ULID, wait: true } } },
       `task_id=${ULID} wait=true`,
