@@ -1,8 +1,8 @@
-import { spawn, spawnSync } from 'node:child_process';
+import { spawn } from 'node:child_process';
 import { rm, writeFile } from 'node:fs/promises';
 
 import { buildWire, tempDir } from '@aepkit/testkit';
-import { needs } from '@aepkit/testkit/system';
+import { createNamedPipe, needs } from '@aepkit/testkit/system';
 import { expect, it, onTestFinished, vi } from 'vitest';
 
 import { REDACTION, redactPlugin } from '../../../src/plugins/redact/index.js';
@@ -105,7 +105,7 @@ it('other plugins are told about new secrets, but not about an unchanged file', 
 it('a pipe is read once, and its secrets survive a reload', async () => {
   needs('sh');
   const pipe = await newFile();
-  spawnSync('mkfifo', [pipe]);
+  createNamedPipe(pipe);
   spawn('sh', ['-c', 'echo blue-horse > "$0"', pipe]);
   const { endpoint, hide } = await start(pipe);
   await endpoint.configure({ 'redact-pii': false });
