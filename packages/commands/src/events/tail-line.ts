@@ -25,7 +25,8 @@ const ID_SHAPE = /^(?:[a-z]+_)?(?:[\da-f]{8}-[\da-f]{4}-|(?=(?:[a-z]*\d){3})[a-z
 const CUSTOM_TYPE = /^x\.(?![^.]+\.(?:session|run|tool|message)\.)/;
 /** Token counts and heartbeats are so frequent that they would drown out what happened. */
 const BOOKKEEPING = /\.run\.usage$|^agent\.heartbeat$/;
-const COLOR_CODE = /\u001b\[[\d;:]*m/g;
+/** `tput sgr0` ends a color with `ESC ( B`, and `grep` and `gcc` follow theirs with `ESC [ K`. */
+const COLOR_CODE = /\u001b(?:\[[\d;:]*[mK]|\(B)/g;
 const SEVERITY_COLORS = {
   debug: 'dim',
   info: 'cyan',

@@ -166,6 +166,13 @@ describe('the fields of a line', () => {
       { data: { result: 'one\r\ntwo\n\t\u001b[1m\u001b[38;5;2m12 passed\u001b[0m' } },
       String.raw`result=one\ntwo\n\t12 passed`,
     ],
+    [
+      'so are the colors of grep and tput',
+      {
+        data: { result: '\u001b[01;31m\u001b[Kfound\u001b[m\u001b[K \u001b[32mok\u001b(B\u001b[m' },
+      },
+      'result=found ok',
+    ],
   ])('%s', (_, members, expected) => {
     expect(payload(members)).toBe(expected);
   });
