@@ -235,7 +235,7 @@ it('new TLS files count when both have changed, and open connections continue', 
     return socket;
   };
   await writeFile(dir.file('cert'), second.cert);
-  await server.reload();
+  expect(await server.reload()).toEqual([expect.stringMatching(/^cannot load the new TLS files/)]);
   await server.until(/old ones are still in effect: the key/);
   const scrape = await open();
   scrape.write('GET /metrics HTTP/1.0\r\nHost: localhost\r\n\r\n');

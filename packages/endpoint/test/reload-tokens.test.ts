@@ -36,7 +36,9 @@ it('a file with a bad line grants nothing, but revokes the tokens whose lines ha
   const lines = [KIM, `# ${LEE}`, line('ci', 'all'), line('new', 'all')];
 
   await server.setTokens([...lines, BROKEN]);
-  await server.reload();
+  expect(await server.reload()).toEqual([
+    expect.stringMatching(/^cannot load the new tokens.*line 5/),
+  ]);
   expect(await working(server, ...names)).toEqual(['kim', 'variable']);
   await expect(lost.text()).rejects.toThrow();
   expect(await kept.ask({ type: 'ping' })).toMatchObject({ type: 'pong' });
