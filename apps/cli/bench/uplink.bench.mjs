@@ -1,4 +1,4 @@
-// The uplink under faults. It throws if the central collector differs from the laptops. Arguments:
+// The uplink under faults. It throws if the central monitor differs from the laptops. Arguments:
 // kills, and Events of each of the many laptops.
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -99,13 +99,13 @@ if (
   sent.join() !== received.join() ||
   received.join().includes('private')
 ) {
-  throw new Error('the central collector differs from the laptop');
+  throw new Error('the central monitor differs from the laptop');
 }
-row(`equal at laptop and central collector after ${KILLS} kills`, received.length, {
+row(`equal at laptop and central monitor after ${KILLS} kills`, received.length, {
   unit: 'Events',
 });
 
-// The laptop works for a week without the central collector, and then starts with a retention of
+// The laptop works for a week without the central monitor, and then starts with a retention of
 // one day.
 await central.stop();
 for (let day = 7; day > 0; day -= 1) {
@@ -189,7 +189,7 @@ const arrived = (
   await read('central', ({ json }) => /"(?:laptop|week)-/.test(json) && !json.includes('private'))
 ).filter(Boolean).length;
 if (arrived !== LAPTOPS * BACKLOG + 7 * DAY_EVENTS) throw new Error(`${arrived} Events arrived`);
-row(`memory of the central collector while ${LAPTOPS} laptops return together`, memory / 1e6, {
+row(`memory of the central monitor while ${LAPTOPS} laptops return together`, memory / 1e6, {
   unit: 'MB',
 });
 row(

@@ -22,7 +22,7 @@ const TOKENS = {
 /** Name of a token of a {@link Team}. */
 export type Member = keyof typeof TOKENS;
 
-/** A central collector, with a token for each {@link Member}. */
+/** A central monitor, with a token for each {@link Member}. */
 export type Team = Awaited<ReturnType<typeof startTeam>>;
 
 /** Returns the secret of a token. */

@@ -10,7 +10,7 @@ import { asOwner } from './support.js';
 const TOKEN = 'token-of-the-laptop-0123456789abcdefghijkl';
 const PATIENT = { timeout: 20_000 };
 
-it('a person at the central collector answers the permission prompt of an agent on a laptop', async () => {
+it('a person at the central monitor answers the permission prompt of an agent on a laptop', async () => {
   const dir = await tempDir();
   onTestFinished(dir.remove);
   async function start(name: string, settings: MonitorSettings) {

@@ -370,7 +370,7 @@ describe('a machine without tokens, and its uplink', () => {
     },
   );
 
-  it('an Event without a key gets no more trust at the central collector', async () => {
+  it('an Event without a key gets no more trust at the central monitor', async () => {
     await post(laptop.url, ndjson([happen('mixed-1', 0)]));
     await post(laptop.url, ndjson([happen('mixed-2', 0)]), owner);
     await expect

@@ -141,7 +141,7 @@ async function startLaptop() {
   };
 }
 
-it('imported sessions reach the central collector and the OTLP receiver', async () => {
+it('imported sessions reach the central monitor and the OTLP receiver', async () => {
   const importAndSend = await startLaptop();
   // The export skips what has happened before it was turned on.
   const { session, spans } = await importAndSend(createSession(110, Date.now()));

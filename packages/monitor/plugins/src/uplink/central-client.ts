@@ -12,7 +12,7 @@ const TIMEOUT_MS = 60_000;
 const MAX_DETAIL_CHARS = 200;
 
 /**
- * An unexpected response from the central collector.
+ * An unexpected response from the central monitor.
  *
  * - `events-rejected`: it refused the Events because of their size or content.
  * - `request-rejected`: it refused the request for another reason.
@@ -74,7 +74,7 @@ export function createCentralClient(
   }
 
   return {
-    /** Returns the offset in our log up to which the central collector has all Events. */
+    /** Returns the offset in our log up to which the central monitor has all Events. */
     async offset(): Promise<number> {
       const { offset } = (await request(`api/uplinks/${id}`, 200)).body;
       if (typeof offset !== 'number' || !Number.isSafeInteger(offset) || offset < 0) {

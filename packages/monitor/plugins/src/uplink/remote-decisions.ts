@@ -14,7 +14,7 @@ import { isTemporaryStatus } from '@aepkit/utils/http';
 import type { UplinkSettings } from './settings.js';
 import { readSentOffset } from './uploader.js';
 
-/** Beyond this many open requests, the central collector can no longer answer the oldest. */
+/** Beyond this many open requests, the central monitor can no longer answer the oldest. */
 const MAX_OPEN_REQUESTS = 100;
 const CENTRAL_COLLECTOR: Principal = {
   name: 'uplink',
@@ -33,7 +33,7 @@ const PEER: PeerConnection = {
   send: () => false,
 };
 
-/** Returns the open requests that were sent to the central collector before this startup. */
+/** Returns the open requests that were sent to the central monitor before this startup. */
 export async function readSentRequests(
   history: History,
   uplink: UplinkSettings,
@@ -56,13 +56,13 @@ export async function readSentRequests(
 }
 
 /**
- * Lets people at the central collector answer requests from this machine's agents. Commands go to
+ * Lets people at the central monitor answer requests from this machine's agents. Commands go to
  * the connection that claims a session, and only Events on a WebSocket do that (AEP-0003 §4.1). The
  * uplink uses POST, so this class resends each open request over its own WebSocket. Acks travel
  * through the uplink like any other Event.
  */
 export class RemoteDecisions {
-  /** Open requests that the central collector has stored and may answer, by {@link toKey}. */
+  /** Open requests that the central monitor has stored and may answer, by {@link toKey}. */
   readonly #openRequests = new BoundedMap<WireEvent>(MAX_OPEN_REQUESTS);
   readonly #host: Pick<Host, 'hub' | 'logger'>;
   readonly #socket: SocketClient;
@@ -96,7 +96,7 @@ export class RemoteDecisions {
     });
   }
 
-  /** Call it with the Events that the central collector has stored. */
+  /** Call it with the Events that the central monitor has stored. */
   sent(events: readonly WireEvent[]): void {
     for (const wire of events) {
       const { id, type, capture, session, subject = '' } = wire.event;
@@ -123,7 +123,7 @@ export class RemoteDecisions {
   }
 
   async #receive(command: WireEvent): Promise<void> {
-    // Only accept decisions on requests in `#openRequests`, whatever the central collector sends.
+    // Only accept decisions on requests in `#openRequests`, whatever the central monitor sends.
     const { type, session, subject = '' } = command.event;
     if (type !== RESPOND || !this.#openRequests.has(toKey(session, subject))) return;
     try {

@@ -17,7 +17,7 @@ import { groupAdjacent } from '@aepkit/utils';
 import { CentralError, createCentralClient } from './central-client.js';
 import type { UplinkSettings } from './settings.js';
 
-/** Kept small, since the central collector buffers one request per uplink. */
+/** Kept small, since the central monitor buffers one request per uplink. */
 const BATCH = { maxEvents: 500, maxChars: 131_072 };
 /** The timeout for {@link UplinkUploader.check}. */
 const CHECK_MS = 5000;
@@ -31,11 +31,11 @@ export interface UploaderDeps {
     'events' | 'offset' | 'onCommit' | 'checkpoint' | 'setCheckpoint'
   >;
   readonly logger: Logger;
-  /** Called with Events that the central collector has stored, unless they came without a key. */
+  /** Called with Events that the central monitor has stored, unless they came without a key. */
   readonly onSent?: (events: readonly WireEvent[]) => void;
 }
 
-/** Returns the offset up to which the central collector has acknowledged the history. */
+/** Returns the offset up to which the central monitor has acknowledged the history. */
 export async function readSentOffset(
   history: Pick<History, 'checkpoint'>,
   { url }: UplinkSettings,
@@ -49,16 +49,16 @@ function skippedCheckpoint(url: string): string {
 }
 
 /**
- * Sends a history to the central collector in log order. Both sides save their offset after the
+ * Sends a history to the central monitor in log order. Both sides save their offset after the
  * Events, and the lower offset wins. A crash or restore on either side therefore only causes
- * duplicates, which the central collector drops.
+ * duplicates, which the central monitor drops.
  */
 export class UplinkUploader {
   readonly #deps: UploaderDeps;
   readonly #closing = new AbortController();
   readonly #central: ReturnType<typeof createCentralClient>;
   readonly #forwarder: Forwarder;
-  /** Offset of the last Event that the central collector has acknowledged. */
+  /** Offset of the last Event that the central monitor has acknowledged. */
   #ackedOffset = 0;
   #skippedCount = 0;
   #pendingCheck: Promise<string | null> | undefined;
@@ -93,7 +93,7 @@ export class UplinkUploader {
     return { url, capture, waiting, leftOut: this.#skippedCount, error };
   }
 
-  /** Probes the central collector first, since an idle uplink may not have noticed an outage. */
+  /** Probes the central monitor first, since an idle uplink may not have noticed an outage. */
   async check(): Promise<UplinkState> {
     this.#pendingCheck ??= this.#central
       .offset()

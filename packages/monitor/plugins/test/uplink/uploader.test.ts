@@ -12,7 +12,7 @@ import { createCentralClient } from '../../src/uplink/central-client.js';
 import { UplinkUploader } from '../../src/uplink/uploader.js';
 
 it.each([429, 503])(
-  'after a %i the uplink waits as long as the central collector asks, and a random time more',
+  'after a %i the uplink waits as long as the central monitor asks, and a random time more',
   async (status) => {
     await using server = createServer((_request, response) =>
       response.writeHead(status, { 'retry-after': '120' }).end(),

@@ -1,4 +1,4 @@
-// An uplink sends the history of one monitor to a central collector.
+// An uplink sends the history of one monitor to a central monitor.
 import * as Type from 'typebox';
 
 import { defineRoute, routeTable } from '../contract.js';
@@ -15,7 +15,7 @@ const UPLINK_STATE = Type.Object({
 });
 /**
  * An uplink's status. `waiting` counts unsent Events, and `leftOut` those whose sessions belong to
- * another sender at the central collector. `error` is from the last attempt.
+ * another sender at the central monitor. `error` is from the last attempt.
  */
 export type UplinkState = Data<typeof UPLINK_STATE>;
 

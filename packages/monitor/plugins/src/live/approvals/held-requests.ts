@@ -56,7 +56,7 @@ function readPrompt({ events }: HookRecord): string | undefined {
 }
 
 /**
- * Tags a record's request with the monitor that holds it. A central collector also stores other
+ * Tags a record's request with the monitor that holds it. A central monitor also stores other
  * monitors' requests, and must leave those alone.
  */
 export function markAsHeld(record: HookRecord, instance: string): HookRecord {

@@ -1,5 +1,5 @@
 // Looks up each local session's project on disk and stores it as an Event, so that it outlives the
-// folder and reaches central collectors. It follows the history's change feed, which covers hooks,
+// folder and reaches central monitors. It follows the history's change feed, which covers hooks,
 // spools, imports and existing sessions alike.
 import { isAbsolute } from 'node:path';
 

@@ -77,7 +77,7 @@ function prompt(seq: number, text = 'private words'): WireEvent {
   });
 }
 
-it('the central collector has all Events in order when the laptop has stopped, without text and without commands', async () => {
+it('the central monitor has all Events in order when the laptop has stopped, without text and without commands', async () => {
   const central = await startCentral();
   const laptop = await startLaptop(central.url, { 'shutdown-ms': 20_000 });
   const events = Array.from({ length: 700 }, (_, seq) => prompt(seq));
@@ -111,7 +111,7 @@ it('an uplink with a wrong token says so, and retention waits until the Events a
   expect(await readStored(central)).toHaveLength(1);
 });
 
-it('the uplink sends again what the central collector has lost by restoring a backup', async () => {
+it('the uplink sends again what the central monitor has lost by restoring a backup', async () => {
   const central = await startCentral({ port: await reservePort() });
   const laptop = await startLaptop(central.url);
   const send = (seq: number) => emit(laptop, prompt(seq)).then(() => allSent(laptop));
@@ -125,7 +125,7 @@ it('the uplink sends again what the central collector has lost by restoring a ba
   expect(await readStored(restored)).toEqual([prompt(0), prompt(1), prompt(2)].map(withoutText));
 });
 
-it('an Event that is too large for the central collector arrives without its text, and the others with theirs', async () => {
+it('an Event that is too large for the central monitor arrives without its text, and the others with theirs', async () => {
   const central = await startCentral({ 'max-event-bytes': 1024, 'max-batch': 2 });
   const laptop = await startLaptop(central.url, { 'uplink-capture': 'redacted' });
   const large = prompt(1, 'long '.repeat(500));
@@ -155,7 +155,7 @@ async function askOnLaptop(laptop: TestEndpoint, session: string, capture: Captu
   await socket.send(buildWire({ id: session, type, session, seq: 0, time, capture, data }));
 }
 
-/** Allows the request of a session, once the central collector has it. Returns the outcome. */
+/** Allows the request of a session, once the central monitor has it. Returns the outcome. */
 async function allow(central: TestEndpoint, session: string): Promise<string> {
   const history = central.service(HISTORY)!;
   const find = async () => (await history.sessions({ session }))[0];
@@ -167,7 +167,7 @@ async function allow(central: TestEndpoint, session: string): Promise<string> {
 
 const ANSWERS = { 'uplink-capture': 'redacted', 'uplink-answers': true };
 
-it('without uplink-answers, the central collector cannot answer a permission prompt', async () => {
+it('without uplink-answers, the central monitor cannot answer a permission prompt', async () => {
   const central = await startCentral();
   const laptop = await startLaptop(central.url, { ...ANSWERS, 'uplink-answers': false });
   await askOnLaptop(laptop, 'ask', 'redacted');
@@ -175,7 +175,7 @@ it('without uplink-answers, the central collector cannot answer a permission pro
   expect(await allow(central, 'ask')).toBe('refused');
 });
 
-it('the central collector can answer a readable permission prompt, also after its restart, but not one that arrived without its text', async () => {
+it('the central monitor can answer a readable permission prompt, also after its restart, but not one that arrived without its text', async () => {
   const first = await startCentral({ port: await reservePort() });
   const laptop = await startLaptop(first.url, ANSWERS);
   await askOnLaptop(laptop, 'hidden', 'full');
@@ -188,7 +188,7 @@ it('the central collector can answer a readable permission prompt, also after it
   expect(await allow(central, 'hidden')).toBe('refused');
 });
 
-it('a laptop warns if the central collector rejects its WebSocket for answers', async () => {
+it('a laptop warns if the central monitor rejects its WebSocket for answers', async () => {
   const central = await startCentral();
   const { logger, until } = watchLogger();
   await startLaptop(central.url, { ...ANSWERS, 'uplink-token': `wrong-${TOKEN}` }, logger);
@@ -203,7 +203,7 @@ it.each([
   await expect(startLaptop(url, values)).rejects.toThrow(advice);
 });
 
-it('a check notices that the central collector is down, although nothing waits', async () => {
+it('a check notices that the central monitor is down, although nothing waits', async () => {
   const central = await startCentral();
   const laptop = await startLaptop(central.url);
   expect(await ask(laptop, 'uplink?check=now')).toMatchObject({ uplink: { error: null } });
