@@ -1,5 +1,5 @@
 // The processor time that `aep tail` takes to print long Events as text, against passing on their
-// JSON. The difference is mostly the cost of shortening each line.
+// JSON. The output is a pipe, so each line is formatted and escaped, but not shortened.
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 

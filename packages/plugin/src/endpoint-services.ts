@@ -10,7 +10,7 @@ export interface SettingsControl {
   /** Where the settings come from. */
   readonly sources: SettingSources;
   /**
-   * Rereads the settings file, and applies the live settings.
+   * Rereads the settings file and `redact-file`, and applies the live settings.
    *
    * @throws ConfigError or EndpointError if they're invalid
    */
