@@ -16,10 +16,10 @@ const MAX_DETAIL_CHARS = 200;
  *
  * - `events-rejected`: it refused the Events because of their size or content.
  * - `request-rejected`: it refused the request for another reason.
- * - `not-a-collector`: something else is serving this URL.
+ * - `not-a-monitor`: something else is serving this URL.
  */
 export class CentralError extends CodedError<
-  'events-rejected' | 'request-rejected' | 'not-a-collector'
+  'events-rejected' | 'request-rejected' | 'not-a-monitor'
 > {
   override readonly name = 'CentralError';
   /** The delay from the `Retry-After` header. */
@@ -44,7 +44,7 @@ const ADVICE: Readonly<Record<number, string>> = {
 };
 
 /**
- * Creates a client for the collector that an uplink sends to. Its methods reject with
+ * Creates a client for the monitor that an uplink sends to. Its methods reject with
  * {@link CentralError}, or with the error of `fetch`.
  *
  * @param id identity of this monitor
@@ -69,7 +69,7 @@ export function createCentralClient(
       });
       const body = await responseObject(response);
       if (response.status === expectedStatus) return { body, headers: response.headers };
-      throw response.status < 400 ? notACollector() : toCentralError(response, body, token);
+      throw response.status < 400 ? notAMonitor() : toCentralError(response, body, token);
     });
   }
 
@@ -78,7 +78,7 @@ export function createCentralClient(
     async offset(): Promise<number> {
       const { offset } = (await request(`api/uplinks/${id}`, 200)).body;
       if (typeof offset !== 'number' || !Number.isSafeInteger(offset) || offset < 0) {
-        throw notACollector();
+        throw notAMonitor();
       }
       return offset;
     },
@@ -97,16 +97,16 @@ export function createCentralClient(
         ...(isKeyless ? { [KEYLESS_HEADER]: 'true' } : {}),
       };
       const response = await request('api/import/events', 202, { method: 'POST', body, headers });
-      if (response.body.accepted !== events.length) throw notACollector();
+      if (response.body.accepted !== events.length) throw notAMonitor();
       const leftOut = new Set(response.headers.get(LEFT_OUT_HEADER)?.split(','));
       return events.filter((_, index) => !leftOut.has(String(index)));
     },
   };
 }
 
-function notACollector(): CentralError {
+function notAMonitor(): CentralError {
   return new CentralError(
-    'not-a-collector',
+    'not-a-monitor',
     "the response didn't come from a monitor. Check the URL, and that no proxy redirects it or asks for a login",
   );
 }

@@ -16,7 +16,7 @@ import { readSentOffset } from './uploader.js';
 
 /** Beyond this many open requests, the central monitor can no longer answer the oldest. */
 const MAX_OPEN_REQUESTS = 100;
-const CENTRAL_COLLECTOR: Principal = {
+const CENTRAL_MONITOR: Principal = {
   name: 'uplink',
   // No token can have this name.
   sender: 'plugin:uplink',
@@ -28,7 +28,7 @@ const CENTRAL_COLLECTOR: Principal = {
 /** The hub only accepts commands from a connection, so fake one that can't receive any. */
 const PEER: PeerConnection = {
   id: 'uplink',
-  principal: CENTRAL_COLLECTOR,
+  principal: CENTRAL_MONITOR,
   role: 'consumer',
   send: () => false,
 };
@@ -128,7 +128,7 @@ export class RemoteDecisions {
     if (type !== RESPOND || !this.#openRequests.has(toKey(session, subject))) return;
     try {
       await this.#host.hub.ingest([command], {
-        principal: CENTRAL_COLLECTOR,
+        principal: CENTRAL_MONITOR,
         via: 'connection',
         connection: PEER,
       });

@@ -54,5 +54,5 @@ it.each([
   const settings = { url, token: undefined, capture: 'metadata', acceptsDecisions: false } as const;
   const central = createCentralClient(settings, 'laptop', new AbortController().signal);
   const sending = central.send([buildWire()], { after: 0, through: 1, isKeyless: false });
-  await expect(sending).rejects.toMatchObject({ code: 'not-a-collector' });
+  await expect(sending).rejects.toMatchObject({ code: 'not-a-monitor' });
 });
