@@ -267,9 +267,10 @@ export const scenarios = [
       await t.runAep('new', '--agent', t.agent.aepName, '1\nCount the refunds');
       const dialog = /Yes, I trust|trust the contents|Trust and continue/i;
       await t.terminal.waitFor(dialog);
-      // Claude Code starts at No, and goes back there if Enter comes too soon.
+      // Claude Code starts at No, can lose an early key, and goes back if Enter comes too soon.
+      const hasLeftNo = async () => !(await t.terminal.has(/❯ (\d\. )?No/));
       const leaveNo = async () => {
-        if (await t.terminal.has(/❯ (\d\. )?No/)) await t.terminal.press('Down');
+        if (!(await hasLeftNo())) await t.terminal.pressUntil('Down', hasLeftNo);
       };
       await leaveNo();
       await t.terminal.pressUntil('Enter', async () => {
