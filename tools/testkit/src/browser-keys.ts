@@ -1,4 +1,6 @@
 // Signs in to a monitor the way its page does.
+import type { webcrypto } from 'node:crypto';
+
 const ALGORITHM = { name: 'ECDSA', namedCurve: 'P-256' };
 const base64 = (bytes: ArrayBuffer): string => Buffer.from(bytes).toString('base64');
 
@@ -30,23 +32,18 @@ export async function callApi(
   return { status: response.status, body: (await response.json()) as ApiResponse['body'] };
 }
 
+type SignIn = (
+  at: string,
+  as?: { origin?: string; nonce?: string },
+) => Promise<ApiResponse & { nonce: string }>;
+
 /** Does what the page does, with the same functions of the platform. */
 export async function createBrowser(
   url: string,
   code: string,
   page = url,
-): Promise<{
-  status: number;
-  id: string;
-  signIn: (
-    at: string,
-    as?: { origin?: string; nonce?: string },
-  ) => Promise<ApiResponse & { nonce: string }>;
-}> {
-  const { publicKey, privateKey } = await crypto.subtle.generateKey(ALGORITHM, false, [
-    'sign',
-    'verify',
-  ]);
+): Promise<{ status: number; id: string; privateKey: webcrypto.JsonWebKey; signIn: SignIn }> {
+  const keys = await crypto.subtle.generateKey(ALGORITHM, true, ['sign', 'verify']);
   const {
     status,
     body: { id = '' },
@@ -55,29 +52,31 @@ export async function createBrowser(
     body: {
       code,
       name: 'Firefox on Linux',
-      publicKey: base64(await crypto.subtle.exportKey('spki', publicKey)),
+      publicKey: base64(await crypto.subtle.exportKey('spki', keys.publicKey)),
     },
   });
-  return {
-    status,
-    id,
-    async signIn(at, { origin = at, nonce: given } = {}) {
-      const nonce = given ?? (await callApi(at, 'POST', 'browser-keys/nonces')).body.nonce ?? '';
-      const signature = base64(
-        await crypto.subtle.sign(
-          { name: 'ECDSA', hash: 'SHA-256' },
-          privateKey,
-          Buffer.from([id, nonce, origin].join('\n')),
-        ),
-      );
-      return {
-        nonce,
-        ...(await callApi(at, 'POST', `browser-keys/${id}/tokens`, {
-          origin,
-          body: { nonce, signature },
-        })),
-      };
-    },
+  const privateKey = await crypto.subtle.exportKey('jwk', keys.privateKey);
+  return { status, id, privateKey, signIn: signInWith(id, privateKey) };
+}
+
+/** Returns the `signIn` of a browser that has been paired. */
+export function signInWith(id: string, privateKey: webcrypto.JsonWebKey): SignIn {
+  return async (at, { origin = at, nonce: given } = {}) => {
+    const nonce = given ?? (await callApi(at, 'POST', 'browser-keys/nonces')).body.nonce ?? '';
+    const signature = base64(
+      await crypto.subtle.sign(
+        { name: 'ECDSA', hash: 'SHA-256' },
+        await crypto.subtle.importKey('jwk', privateKey, ALGORITHM, false, ['sign']),
+        Buffer.from([id, nonce, origin].join('\n')),
+      ),
+    );
+    return {
+      nonce,
+      ...(await callApi(at, 'POST', `browser-keys/${id}/tokens`, {
+        origin,
+        body: { nonce, signature },
+      })),
+    };
   };
 }
 

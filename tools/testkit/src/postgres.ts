@@ -44,6 +44,8 @@ export interface PostgresServer {
   createDatabase(): Promise<{ name: string; url: string }>;
   /** Runs statements as the superuser, each in its own transaction. Prints only the values. */
   sql(database: string, ...statements: readonly string[]): Promise<{ stdout: string }>;
+  /** Returns a database as SQL that {@link sql} can run. */
+  dump(database: string): Promise<string>;
   /** Starts the server again, as a standby. */
   becomeStandby(): Promise<void>;
   /** Starts a standby that dials `port`, and makes commits wait for it. It ends with `remove`. */
@@ -169,6 +171,11 @@ export async function startPostgres({
       return { name, url: `postgres://aepkit@127.0.0.1:${port}/${name}` };
     },
     sql,
+    async dump(database: string) {
+      const { stdout } = await tool('pg_dump', `--inserts --no-owner ${database}`);
+      // Leave out comments and psql's own commands, which differ between its versions.
+      return stdout.replaceAll(/^(?:--.*|\\.*|SET transaction_timeout.*)?\n/gm, '');
+    },
     async becomeStandby() {
       await server.stop('SIGINT');
       write(`${server.folder}/standby.signal`, '');
