@@ -136,6 +136,7 @@ export default {
       ],
       project: ['**/*.mjs'],
     },
+    'tools/frozen-stores': workspace({ entry: ['src/freeze.ts'] }),
     'tools/macos': { entry: ['{run,darwin}.mjs'], project: ['*.mjs'] },
     'tools/network': {
       entry: ['{run,uploader,lossy-proxy}.mjs', '{slow,test}/**/*.{mjs,test.ts}'],

@@ -1,0 +1,23 @@
+import type { Filled } from '../frozen-files.ts';
+import type { Home } from '../home.ts';
+import { fillEmitter } from './emitter.ts';
+import { fillFiles } from './files.ts';
+import { fillHooks } from './hooks.ts';
+import { fillJetStream } from './jetstream.ts';
+import { fillJsonl } from './jsonl.ts';
+import { fillMonitor } from './monitor.ts';
+import { fillPage } from './page.ts';
+import { fillPostgres } from './postgres.ts';
+
+type Fill = (home: Home) => Promise<Filled>;
+
+export const STORES: ReadonlyMap<string, Fill> = new Map<string, Fill>([
+  ['files', fillFiles],
+  ['postgres', fillPostgres],
+  ['jetstream', fillJetStream],
+  ['monitor', fillMonitor],
+  ['hooks', fillHooks],
+  ['emitter', fillEmitter],
+  ['jsonl', fillJsonl],
+  ['page', fillPage],
+]);
