@@ -186,3 +186,21 @@ it('a rebuild finishes the rows before it starts on the search index, and search
     expect(isDerived(db, { part: 'search', upTo: 2 })).toBe(false);
   });
 });
+
+it('a rebuild takes hardly more space, so that a size limit deletes nothing because of it', async () => {
+  await using store = await testStore();
+  const hour = (index: number) => new Date(Date.parse(PAST) + index * 3_600_000).toISOString();
+  const events = Array.from({ length: 500 }, (_, index) =>
+    [0, 1, 2].map((seq) => prompt(`s${index}`, seq, 'word '.repeat(40), hour(index))),
+  );
+  await store.history.append(events.flat());
+  await store.history.caughtUp();
+  await store.history.close();
+  withDatabase(store.path, (db) => {
+    const sql = 'SELECT page_count - freelist_count FROM pragma_page_count, pragma_freelist_count';
+    const before = db.value(sql) ?? 0;
+    db.exec(REBUILD);
+    derive(db);
+    expect(db.value(sql)).toBeLessThan(before * 1.03);
+  });
+});
