@@ -9,6 +9,7 @@ import {
   readdirSync,
   readSync,
   realpathSync,
+  rmSync,
   statSync,
   truncateSync,
 } from 'node:fs';
@@ -107,18 +108,30 @@ export function prepareFile(
   const version = withDatabase(path, (db) => checkFile(db, path, latest), { readOnly: true });
   if (version === latest) return undefined;
   const backup = unusedPath(`${path}.v${version}.bak`);
-  writeAtomically(backup, (temp) => withDatabase(path, (db) => db.run('VACUUM INTO ?', temp)));
   try {
+    writeAtomically(backup, (temp) => withDatabase(path, (db) => db.run('VACUUM INTO ?', temp)));
     withDatabase(path, (db) => migrate(db, version, migrations));
   } catch (error) {
-    const problem = `${path} could not be upgraded and is unchanged (schema ${version}): ${errorMessage(error)}`;
-    throw new HistoryError(
-      'migration-failed',
-      `${problem}. Use the earlier version, and report this`,
-      { cause: error },
-    );
+    // Otherwise, a service that keeps restarting would fill the disk with copies.
+    rmSync(backup, { force: true });
+    throw toUpgradeError(error, path, version);
   }
   return backup;
+}
+
+function toUpgradeError(error: unknown, path: string, version: number): HistoryError {
+  const problem = classifyError(error);
+  if (problem !== undefined && problem !== 'disk-full') return toHistoryError(error, path);
+  const text = `${path} could not be upgraded and is unchanged (schema ${version}): ${errorMessage(error)}`;
+  const options = { cause: error };
+  if (problem === undefined) {
+    const advice = 'Use the earlier version, and report this';
+    return new HistoryError('migration-failed', `${text}. ${advice}`, options);
+  }
+  // The backup, plus a write-ahead log of at most the same size.
+  const megabytes = Math.ceil((2 * fileSize(path)) / 1e6);
+  const advice = `An upgrade needs up to ${megabytes} MB of free space. Free some, and try again`;
+  return new HistoryError('unavailable', `${text}. ${advice}`, options);
 }
 
 /**

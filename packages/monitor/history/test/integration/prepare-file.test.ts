@@ -7,7 +7,7 @@ import { describe, expect, it } from 'vitest';
 
 import { openHistory } from '../../src/index.js';
 import { type Migration, MIGRATIONS, SCHEMA_VERSION } from '../../src/migrations.js';
-import { prepareFile } from '../../src/prepare-file.js';
+import { listCopies, prepareFile } from '../../src/prepare-file.js';
 import { APPLICATION_ID } from '../../src/schema.js';
 import { at, query, testStore } from '../support.js';
 
@@ -169,6 +169,23 @@ describe('another schema', () => {
       }) as Error,
     );
     expect(await query(await store.reopen())).toHaveLength(2);
+  });
+
+  it('an upgrade that runs out of space says how much it needs, and leaves no copy behind', async () => {
+    await using store = await testStore();
+    await store.history.close();
+    const tooLarge: Migration = {
+      ...nextVersion,
+      sql: 'PRAGMA max_page_count = 1; CREATE TABLE extras AS SELECT zeroblob(1000000)',
+    };
+    expect(() => prepareFile(store.path, [...MIGRATIONS, tooLarge])).toThrow(
+      expect.objectContaining({
+        code: 'unavailable',
+        message: expect.stringMatching(/is unchanged.*needs up to \d+ MB/) as string,
+      }) as Error,
+    );
+    expect(readVersion(store.path)).toBe(SCHEMA_VERSION);
+    expect(listCopies(store.path)).toEqual([]);
   });
 
   it('an upgrade runs every step between the versions, and misses none', async () => {
