@@ -7,7 +7,7 @@ import { CodedError, errorMessage, isInstance, ownString } from '@aepkit/utils';
  * - `token-file-unusable`: a token file is unreadable, or readable by other users.
  * - `tls-unusable`: the certificate or key is missing or unreadable, or they don't match.
  * - `data-unusable`: the data folder can't be created or opened, perhaps because another collector
- *   is using it.
+ *   is using it, or a newer version wrote it.
  * - `address-unusable`: the server can't listen, usually because the port is in use.
  * - `owner-token-unusable`: the owner token file can't be written.
  * - `plugin-unusable`: a plugin is missing, malformed or conflicts with another.

@@ -9,7 +9,7 @@ import type { Logger, State, StateDefinition } from '@aepkit/plugin';
 import { readState } from '@aepkit/plugin/internal/state-files';
 import { isCount } from '@aepkit/utils';
 
-import { EndpointError } from './errors.js';
+import { EndpointError, wrapErrors } from './errors.js';
 import type { EndpointState } from './state-store.js';
 
 /** The length of the token file when it last had tokens. */
@@ -36,7 +36,8 @@ export interface TokenFile {
  * Detects lost tokens by comparing a token file with its recorded length. Has no side effects.
  *
  * @throws {@link AccessConfigError} if a line is invalid
- * @throws {@link EndpointError} `token-file-unusable` if the file looks truncated
+ * @throws {@link EndpointError} `token-file-unusable` if the file looks truncated, or
+ * `data-unusable` if a newer version recorded its length
  */
 export async function checkTokenFile(
   path: string,
@@ -48,7 +49,11 @@ export async function checkTokenFile(
   const file = { path, text, hasTokens, isDefault };
   // Whoever names a token file wants tokens to be required.
   if (!isDefault || data === undefined) return { ...file, isLost: !isDefault && !hasTokens };
-  const { value: length, damage } = await readState(data, TOKEN_FILE_LENGTH);
+  const { value: length, damage } = await wrapErrors(
+    'data-unusable',
+    'cannot check the token file',
+    () => readState(data, TOKEN_FILE_LENGTH),
+  );
 
   // Restrictions come last on a line, so a truncated one would grant more rights. Only
   // `aep access` writes the default file, and it terminates every line.

@@ -9,6 +9,7 @@ export type {
   UpgradeHandler,
 } from './host.js';
 export type { DoctorContext, Finding } from './doctor.js';
+export { StateError, type StateErrorCode } from './errors.js';
 export type { Ignored, IgnoredInput, IgnoredTotal } from './ignored.js';
 export { json } from './json.js';
 export type { LogOptions, LogProvider, ProvidedLog } from './log-provider.js';

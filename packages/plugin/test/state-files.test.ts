@@ -63,6 +63,6 @@ it('a sweep lists the states, and deletes only what a crash left behind', async 
   await writeState(data.path, COUNT, 7);
   for (const name of ['count.json.tmp', 'My notes.json']) await writeFile(join(folder, name), '');
 
-  expect(await sweepStates(data.path)).toEqual(['count']);
+  expect(await sweepStates(data.path)).toMatchObject([{ name: 'count', version: 0 }]);
   expect((await readdir(folder)).sort()).toEqual(['My notes.json', 'count.json']);
 });

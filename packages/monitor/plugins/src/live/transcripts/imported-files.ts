@@ -77,6 +77,7 @@ const IMPORTS = Type.Object({
 });
 type Saved = Readonly<Data<typeof IMPORTS>>;
 
+/** The history's `forgetImports` removes this state, so it has to know of any `version`. */
 const SAVED: StateDefinition<Saved> = {
   name: IMPORTS_STATE,
   schema: standardSchema(IMPORTS),

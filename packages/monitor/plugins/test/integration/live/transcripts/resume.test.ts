@@ -1,5 +1,5 @@
 // Nobody may be able to tell from the result that an import was interrupted.
-import { mkdirSync } from 'node:fs';
+import { mkdirSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { adapter } from '@aepkit/adapters/claude-code';
@@ -10,6 +10,7 @@ import { createStateStore } from '@aepkit/endpoint/internal';
 import type { AepEvent, WireEvent } from '@aepkit/envelope';
 import { type History, openHistory } from '@aepkit/history';
 import { IMPORTS_STATE } from '@aepkit/history/storage/data-folder';
+import { backupData, restoreData } from '@aepkit/history/storage/maintenance';
 import { standardSchema } from '@aepkit/model/api/server';
 import { resolveCeilings } from '@aepkit/taxonomy/internal';
 import { copyTranscripts, tempDir } from '@aepkit/testkit';
@@ -116,6 +117,21 @@ async function importPartly(data: string): Promise<void> {
   const files = saved.files.map(([key, entry]) => [key, { ...entry, state: 'half-read' }]);
   await state.save({ ...saved, files, queries: [], unfinished: {} });
 }
+
+it('restoring a backup removes the saved imports, at their current version', async () => {
+  await using dir = await tempDir();
+  stubHome(dir.path);
+  const data = dir.file('data');
+  {
+    await using monitor = await openMonitor(data);
+    monitor.imports.start({});
+    await untilEnd(monitor.imports);
+  }
+  await backupData(data, dir.file('backup'));
+  expect(readdirSync(join(data, 'plugin-state'))).toHaveLength(1);
+  restoreData(data, dir.file('backup'));
+  expect(readdirSync(join(data, 'plugin-state'))).toEqual([]);
+});
 
 it("another version's unfinished import completes by itself, with the Events, costs and spans of a clean one", async () => {
   await using home = await tempDir();
