@@ -7,6 +7,8 @@ type Result<T> = { readonly value: T } | { readonly issues: readonly { message: 
 
 /** The Standard Schema interface, as far as we implement it. */
 export interface StandardSchema<T> {
+  /** The wrapped schema, which a test compares with the one on record for a state's version. */
+  readonly source: TSchema;
   readonly '~standard': {
     readonly version: 1;
     readonly vendor: 'aepkit';
@@ -23,5 +25,5 @@ export function standardSchema<Schema extends TSchema>(
     const message = await findProblem(value);
     return message === undefined ? { value: value as Data<Schema> } : { issues: [{ message }] };
   }
-  return { '~standard': { version: 1, vendor: 'aepkit', validate } };
+  return { source: schema, '~standard': { version: 1, vendor: 'aepkit', validate } };
 }
