@@ -178,7 +178,6 @@ function parseOwnerToken(text: string): OwnerToken | undefined {
   if (typeof url !== 'string' || !URL.canParse(url) || !/^https?:$/.test(new URL(url).protocol)) {
     return undefined;
   }
-  // An owner token has 43 characters after its prefix, and a hook key has 43 in total.
   if (typeof token !== 'string' || !/^(?:aepk_)?[\w-]{43}$/.test(token)) return undefined;
   if (typeof pid !== 'number' || !Number.isSafeInteger(pid) || pid < 1) return undefined;
   return { url, token, pid };

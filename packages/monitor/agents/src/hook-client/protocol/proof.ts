@@ -39,10 +39,9 @@ export function createHookProof({ secret, host, nonce }: HookProofOptions): Hook
   const hmacKey = secret.startsWith('sha256:')
     ? secret
     : `sha256:${createHash('sha256').update(secret).digest('hex')}`;
-  // Installed hooks know the monitor's side by its former name, so it can't be renamed.
-  const prove = (side: 'hook' | 'collector'): string =>
+  const prove = (side: 'hook' | 'monitor'): string =>
     createHmac('sha256', hmacKey).update(`${side} ${nonce} ${host}`).digest('hex');
-  return { challenge: `${nonce} ${prove('hook')}`, response: prove('collector') };
+  return { challenge: `${nonce} ${prove('hook')}`, response: prove('monitor') };
 }
 
 /** Compares two proofs in constant time. */

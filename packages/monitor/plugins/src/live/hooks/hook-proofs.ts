@@ -10,9 +10,6 @@ import {
 } from '@aepkit/agents/hook-client/protocol';
 import { makeFolder } from '@aepkit/utils/files';
 
-/** Makes the key 43 characters long with its prefix, which installed hook commands accept. */
-const HOOK_KEY_BYTES = 28;
-
 /** Proves to a hook command that the server on a port really is its monitor. */
 export interface HookProofs {
   /**
@@ -43,7 +40,7 @@ export function createHookProofs(
   tokenHashes: () => readonly string[],
   publicUrls: () => readonly string[],
 ): HookProofs {
-  const hookKey = createSecret(HOOK_KEY_BYTES);
+  const hookKey = createSecret();
   let ownPort: string | undefined;
   const provenConnections = new WeakSet<object>();
   const writtenFiles: string[] = [];

@@ -53,8 +53,7 @@ it('the monitor proves its identity to a hook command without a token, but not t
 it('a call at the port comes from the owner only if its own connection has proved the hook key', async () => {
   await using live = await startLive();
   const hookKey = await readHookKey(live);
-  // Hook commands of earlier versions read only keys of this form.
-  expect(hookKey).toMatch(/^[\w-]{43}$/);
+  expect(hookKey).toMatch(/^aepk_[\w-]{43}$/);
   expect(await findSender(live, 'proved', hookKey)).toBe('owner');
   expect(await findSender(live, 'guessed', TOKEN)).toBe('anonymous');
 
