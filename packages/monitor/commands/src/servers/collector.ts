@@ -1,6 +1,4 @@
-import { UsageError } from '@aepkit/commands';
 import { createServerCommand } from '@aepkit/commands/server';
-import { Option } from '@commander-js/extra-typings';
 
 import type { MonitorContext, Servers } from '../context.js';
 import { checkUnreadSettings, rejectMonitorSettings } from './wrong-server.js';
@@ -11,14 +9,11 @@ const COMMON_FLAGS = {
 } as const;
 
 export function collectorCommand(context: MonitorContext, servers: Servers) {
-  const command = createServerCommand(
+  return createServerCommand(
     context,
     [servers.collector, servers.monitor],
     COMMON_FLAGS,
     async (sources): Promise<number> => {
-      if (command.getOptionValue('open') === true) {
-        throw new UsageError('a collector has no page. For one, run: aep monitor --open');
-      }
       rejectMonitorSettings(servers, sources);
       checkUnreadSettings(context, servers.collector, sources);
       return await servers.runCollector(sources);
@@ -27,8 +22,6 @@ export function collectorCommand(context: MonitorContext, servers: Servers) {
     .description(
       'Run a collector. It stores Events in files or a database, and streams them to consumers. Ctrl-C or SIGTERM stops it.',
     )
-    .addOption(new Option('--open').hideHelp())
     .addHelpText('after', 'For a page, run: aep monitor --port 0 --data ./page --upstream URL')
     .addHelpText('after', 'Example: aep collector --port 9000 --data ./aep');
-  return command;
 }
