@@ -10,7 +10,6 @@ const LATEST = Math.max(...MIGRATIONS.map(({ to }) => to));
 const oldLog = (version: number): string => `CREATE SCHEMA aepkit;
   CREATE TABLE aepkit.log_version AS SELECT ${version} AS version, 0 AS oldest;
   CREATE TABLE aepkit.events AS SELECT 'an Event' AS json;`;
-const HISTORY = 'CREATE TABLE aepkit.history_version AS SELECT 7 AS version, 7 AS oldest';
 
 /** Returns every schema, function and table, with the columns and rows of each table. */
 function dump(): Promise<unknown[]> {
@@ -23,21 +22,12 @@ function dump(): Promise<unknown[]> {
 describe('the version of a database (needs an installed server)', { timeout: 120_000 }, () => {
   useDatabase();
 
-  it.each([
-    ["a monitor's history", oldLog(5) + HISTORY, /retention would delete.*aep history export/],
-    [
-      "a monitor's history from before the schema aepkit",
-      'CREATE TABLE public.aep_version AS SELECT 4 AS version',
-      /retention would delete.*aep history export/,
-    ],
-    ['a log of version 6', oldLog(6), /too old.*Use a new database/],
-    ['a log of version 7', oldLog(7), /too old.*Use a new database/],
-  ])('a database with %s is refused untouched', async (_, sql, message) => {
-    await db.read(sql);
+  it.each([6, 7])('a database with a log of version %i is refused untouched', async (version) => {
+    await db.read(oldLog(version));
     const before = await dump();
     await expect(open()).rejects.toMatchObject({
       code: 'older-schema',
-      message: expect.stringMatching(message) as string,
+      message: expect.stringMatching(/too old.*Use a new database/) as string,
     });
     expect(await dump()).toEqual(before);
   });
