@@ -3,6 +3,11 @@
 //
 // A second run, `--strict`, follows only the patterns that end in `!`. It finds published code that
 // imports a development dependency.
+import manifest from './package.json' with { type: 'json' };
+
+const TOOLS = Object.keys(manifest.pnpmOnly.devDependencies).filter(
+  (name) => !name.startsWith('@aepkit/'),
+);
 
 /** Files that nothing imports, because they run as a thread or as a program. */
 const PROGRAMS = [
@@ -37,7 +42,13 @@ export default {
     'types',
     'duplicates',
   ],
+  // knip doesn't read `pnpmOnly`, so it has to be told about the root's tools and their programs.
+  eslint: true,
+  typescript: true,
+  vitest: true,
+  ignoreDependencies: TOOLS,
   ignoreBinaries: [
+    ...['changeset', 'eslint', 'knip', 'prettier', 'tsc', 'vitest'],
     'apt-get',
     'bwrap',
     'cargo',
@@ -60,9 +71,7 @@ export default {
     '.': {
       entry: ['docs/examples/*.mjs'],
       project: ['*.{js,ts}'],
-      // The first gives contributors `npx aep`. tools/scripts/turbo.mjs runs the second by its
-      // path.
-      ignoreDependencies: ['@aepkit/cli', 'turbo'],
+      ignoreDependencies: [/^@aepkit\//],
     },
     '{apps,packages,tools}/*': workspace(),
     'packages/monitor/*': workspace(),

@@ -40,12 +40,17 @@ export async function runAndStamp({ stampFile, hashInputs, hashOutputs }, work) 
   writeFileSync(stampFile, `${inputs} ${hashOutputs()}\n`);
 }
 
+/** Whether pnpm started this script, rather than npm or a shell. */
+export function isRunByPnpm({ npm_execpath: runner = '' }) {
+  return basename(runner).startsWith('pnpm');
+}
+
 /**
  * Whether pnpm started this script, and has installed the lockfile. It does that before every
  * script, unless it's an old version or was told not to.
  */
-export function isInstalledByPnpm(root, { npm_execpath: runner = '' }) {
-  if (!basename(runner).startsWith('pnpm')) return false;
+export function isInstalledByPnpm(root, env) {
+  if (!isRunByPnpm(env)) return false;
   return readText(join(root, INSTALLED_LOCKFILE)) === readText(join(root, 'pnpm-lock.yaml'));
 }
 

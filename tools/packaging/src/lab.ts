@@ -73,7 +73,8 @@ function writeWorkspace(packages: readonly Published[], lab: string): void {
   writeFileSync(join(lab, 'pnpm-workspace.yaml'), JSON.stringify(settings));
   writeFileSync(join(lab, 'package.json'), JSON.stringify({ name: 'lab', private: true }));
 
-  const devDependencies = { '@types/node': readManifest(ROOT).devDependencies?.['@types/node'] };
+  const { pnpmOnly } = readManifest(ROOT);
+  const devDependencies = { '@types/node': pnpmOnly?.devDependencies['@types/node'] };
   const types = { name: 'types', private: true, devDependencies };
   mkdirSync(join(lab, 'types'));
   writeFileSync(join(lab, 'types/package.json'), JSON.stringify(types));

@@ -20,6 +20,8 @@ export interface Manifest {
   readonly engines?: Strings;
   readonly dependencies?: Strings;
   readonly devDependencies?: Strings;
+  /** Only in the root. */
+  readonly pnpmOnly?: { readonly devDependencies: Strings };
   readonly optionalDependencies?: Strings;
   readonly peerDependencies?: Strings;
   /**
