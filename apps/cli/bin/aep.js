@@ -17,6 +17,11 @@ if (major < oldest[0] || (major === oldest[0] && minor < oldest[1])) {
 if (isHook) {
   const { default: guard } = await import('../dist/hook-guard.js');
   if (guard.admitHook()) await import('../dist/hook.mjs');
+} else if (!process.getBuiltinModule('node:fs').existsSync(`${import.meta.dirname}/../dist`)) {
+  process.stderr.write(
+    "aep: isn't built. Uninstall it, and install it with --ignore-scripts=false. In a clone, run: npm run build\n",
+  );
+  process.exitCode = 2;
 } else {
   const { createRequire, enableCompileCache } = process.getBuiltinModule('node:module');
   // Not in the default folder: other users can write there, and the cache would remain after an
