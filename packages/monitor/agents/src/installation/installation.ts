@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
 import { rm, rmdir } from 'node:fs/promises';
-import { dirname } from 'node:path';
+import { dirname, join } from 'node:path';
 
 import { withTilde } from '../folders/index.js';
 import {
@@ -13,7 +13,7 @@ import {
 } from './command.js';
 import { InstallationError, wrapErrors } from './errors.js';
 import { installNode, releaseNode } from './node.js';
-import { findOrigin, installPaths, type Origin } from './paths.js';
+import { findOrigin, findPackageName, installPaths, type Origin } from './paths.js';
 import { installProgram, readInstalledMain } from './program.js';
 
 /**
@@ -23,12 +23,15 @@ import { installProgram, readInstalledMain } from './program.js';
  */
 export class Installation {
   readonly origin: Origin;
+  /** The name that npm knows this program by. */
+  readonly packageName: string;
   readonly #main: string;
 
   /** @param main the path of `bin/aep.js` in `@aepkit/cli` */
   constructor(main: string) {
     this.#main = main;
     this.origin = findOrigin(main);
+    this.packageName = findPackageName(main);
   }
 
   /** Whether a copy of any version is installed. */
@@ -80,7 +83,7 @@ export class Installation {
   async commandName(): Promise<string> {
     const { state } = await readCommandStatus();
     if (state === 'ready' || state === 'added') return 'aep';
-    if (this.origin === 'cache') return 'npx @aepkit/cli';
+    if (this.origin === 'cache') return this.#cachedCommand();
     if (this.origin === 'copy') return withTilde(installPaths().script);
     // npm sets this variable for `npm start` and `npx`.
     return process.env.npm_command === undefined ? 'aep' : 'npx --no-install aep';
@@ -129,6 +132,12 @@ export class Installation {
       await rmdir(parent).catch(() => undefined);
     }
     return true;
+  }
+
+  /** A git URL may contain a password, so this names the link in npx's cache instead. */
+  #cachedCommand(): string {
+    if (this.packageName === '@aepkit/cli') return 'npx @aepkit/cli';
+    return withTilde(join(this.#main, '../../../../../.bin/aep'));
   }
 }
 

@@ -27,7 +27,8 @@ export type Origin = 'cache' | 'clone' | 'package' | 'copy';
 const CACHE = /[\\/](?:_npx|dlx(?:-\d+)?|bunx-[^\\/]+)[\\/]/;
 const IN_NODE_MODULES = /[\\/]node_modules[\\/]/;
 /** Where `npm install -g` puts aepkit. On Windows that is in the home folder. */
-const GLOBAL_PACKAGE = '/lib/node_modules/@aepkit/cli/';
+const GLOBAL_PACKAGE = /\/lib\/node_modules\/(?:@aepkit|aepkit\/apps)\/cli\//;
+const GIT_PACKAGE = /[\\/]node_modules[\\/]aepkit[\\/]apps[\\/]cli[\\/]/;
 
 /**
  * The copy lives outside the data folder, which may be hidden from agents that run `aep status`. It
@@ -52,6 +53,11 @@ export function findOrigin(main: string): Origin {
   return isInWorkspace && !IN_NODE_MODULES.test(main) ? 'clone' : 'package';
 }
 
+/** Returns the package of `bin/aep.js`. From a git URL, npm installs the repository's root. */
+export function findPackageName(main: string): 'aepkit' | '@aepkit/cli' {
+  return GIT_PACKAGE.test(main) ? 'aepkit' : '@aepkit/cli';
+}
+
 /**
  * Returns whether a path is in the home or temporary folder, as version managers, caches and most
  * clones are.
@@ -65,7 +71,7 @@ export function isUserPath(path: string): boolean {
  * folder isn't enough, since a project can be too, and agents can edit its packages.
  */
 export function isSystemPackage(main: string): boolean {
-  return main.includes(GLOBAL_PACKAGE) && !isUserPath(main);
+  return GLOBAL_PACKAGE.test(main) && !isUserPath(main);
 }
 
 export function isInNodeModules(path: string): boolean {

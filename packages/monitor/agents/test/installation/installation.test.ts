@@ -39,6 +39,15 @@ async function writeProgram(modules: string, version: string, output: string) {
   return new Installation(home.file(modules, '@aepkit/cli/bin/aep.js'));
 }
 
+/** Writes a program where npm puts the one from a git URL. */
+async function writeGitProgram(modules: string): Promise<Installation> {
+  await write({
+    [`${modules}/aepkit/apps/cli/package.json`]: { name: '@aepkit/cli', version: '1.0.0' },
+    [`${modules}/aepkit/apps/cli/bin/aep.js`]: '',
+  });
+  return new Installation(home.file(modules, 'aepkit/apps/cli/bin/aep.js'));
+}
+
 const run = (file: string, ...args: string[]): string =>
   execFileSync(file, args, { encoding: 'utf8', stdio: 'pipe' }).trim();
 
@@ -128,6 +137,21 @@ describe('the installation', () => {
     };
     expect(await runAfterEdit('srv/project/node_modules')).toBe('original main asset');
     expect(await runAfterEdit('usr/lib/node_modules')).toBe('original edited asset');
+  });
+
+  it('from a git URL, a global package runs in place, and is named after the repository', async () => {
+    vi.stubEnv('HOME', home.file('home'));
+    vi.stubEnv('TMPDIR', home.file('tmp'));
+    const installation = await writeGitProgram('usr/lib/node_modules');
+    expect(installation.packageName).toBe('aepkit');
+    await installation.installCopy();
+    await write({ 'usr/lib/node_modules/aepkit/apps/cli/bin/aep.js': 'console.log("upgraded")' });
+    expect(run(installPaths().script)).toBe('upgraded');
+  });
+
+  it("from a git URL, npx's program doesn't recommend the package of the registry", async () => {
+    const installation = await writeGitProgram('.npm/_npx/1/node_modules');
+    expect(await installation.commandName()).toBe('~/.npm/_npx/1/node_modules/.bin/aep');
   });
 
   it('installNode links to a Node of the system, and to one that runs only in its own folder', async () => {

@@ -172,7 +172,9 @@ async function removeInstalledCopy(context: MonitorContext): Promise<readonly st
 function describeProgram(context: MonitorContext): readonly string[] {
   switch (context.installation.origin) {
     case 'package':
-      return ['the aep command. To remove it, run: npm uninstall -g @aepkit/cli'];
+      return [
+        `the aep command. To remove it, run: npm uninstall -g ${context.installation.packageName}`,
+      ];
     case 'clone':
       return [
         `${resolve(context.app.main, '../../../..')}: aepkit itself. You can delete this folder. npm and pnpm keep its downloads in their caches`,
