@@ -256,6 +256,7 @@ it('new TLS files count when both have changed, and open connections continue', 
 
 it("idle connections outlast a minute, but don't count as consumers or hold up a shutdown", async () => {
   await using server = await serve([], { 'max-connections': 1, 'shutdown-ms': 300_000 });
+  const unused = await rawClient(server.port);
   const idle = await rawClient(server.port);
   idle.write('GET /livez HTTP/1.1\r\nHost: 127.0.0.1\r\n\r\n');
   await idle.until(/"ok"/);
@@ -264,4 +265,5 @@ it("idle connections outlast a minute, but don't count as consumers or hold up a
 
   await server.close();
   expect(await idle.closed()).toContain('Keep-Alive: timeout=75');
+  expect(await unused.closed()).toBe('');
 });
