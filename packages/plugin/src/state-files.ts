@@ -13,8 +13,8 @@ import {
 } from '@aepkit/utils/files';
 
 import { StateError } from './errors.js';
-import { currentStateFile, findStateFiles, type StateFile } from './state-folder.js';
 import type { StateDefinition } from './state.js';
+import { currentStateFile, findStateFiles, type StateFile } from './state-folder.js';
 
 export {
   currentStateFile,

@@ -58,8 +58,8 @@ export function readInput(): (WireEvent & { readonly sender: string })[] {
 }
 
 /**
- * Returns the layout of the derived tables, followed by each session's rows in them. `sql` runs once
- * the Events are stored.
+ * Returns the layout of the derived tables, followed by each session's rows in them. `sql` runs
+ * once the Events are stored.
  */
 export function deriveRecord(sql = ''): RecordLine[] {
   using db = new Database(':memory:');

@@ -28,7 +28,7 @@ it('the rows and search text of stored Events only change with a migration that 
   ];
   const lines = deriveRecord();
 
-  // This is no snapshot, so that `-u` stops here. It can still add a session that's new in the input.
+  // This isn't a snapshot, so `-u` stops here. It can still add a session that's new in the input.
   if (!MIGRATIONS.some(({ from, sql }) => from >= version && sql.includes(REBUILD))) {
     for (const [group, expected] of Map.groupBy(recorded, ([name]) => name)) {
       const actual = lines.filter(([name]) => name === group);
