@@ -113,6 +113,7 @@ async function selectSessions(
   // Sequential, since the user may have to pick among matches.
   for (const id of ids) matches.push(...(await history.find(id)));
   if (ids.length === 0) {
+    await history.waitForRebuild();
     const filter = await toSessionFilter(history, defined({ project, folder }));
     // The list includes sessions that merely overlap the period, so filter those out.
     const candidates = await history.sessions({ ...filter, since, until: before, withEmpty: true });

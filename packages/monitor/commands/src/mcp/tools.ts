@@ -28,6 +28,7 @@ const MAX_WINDOW_CHARS = 30_000;
 const MAX_PROMPT_CHARS = 200;
 const ITEMS_BEFORE_HIT = 3;
 const MAX_SUGGESTIONS = 10;
+const REBUILD_NOTE = 'Older sessions are missing until an upgrade has finished, in about a minute';
 
 const CURSOR = z.string().max(1000).optional().describe('`next` of the previous result');
 const countSchema = (max: number, defaultValue: number) =>
@@ -110,11 +111,13 @@ export async function listRecentSessions(
   { finding, sort, limit, before, ...filter }: z.output<typeof LIST_INPUT>,
 ): Promise<object> {
   const conditions = { ...toFilter(filter, selection), finding, sort, pinnedFirst: false };
+  let note: string | undefined;
   const { rows, next } = await collectPages({ limit, before }, async (range) => {
     const page = await client.call('GET /api/sessions', { ...conditions, ...range });
+    if (page.rebuilding !== undefined) note = REBUILD_NOTE;
     return { ...page, rows: page.sessions.filter(selection.includes) };
   });
-  return { sessions: rows.map(summarizeSession), next };
+  return { sessions: rows.map(summarizeSession), next, note };
 }
 
 function summarizeSession(session: Session): object {
@@ -212,7 +215,9 @@ async function findSession({ client, selection }: ToolContext, name: string): Pr
   const [latest] = sessions;
   // Another project's session gets the same error as one that doesn't exist.
   if (latest === undefined) {
-    throw new Error(`found no such session. Searched: ${selection.description}`);
+    const { rebuilding } = await list('GET /api/sessions', { limit: 1 });
+    const note = rebuilding === undefined ? '' : `. ${REBUILD_NOTE}`;
+    throw new Error(`found no such session. Searched: ${selection.description}${note}`);
   }
   if (sessions.every(({ session }) => session === latest.session)) return latest;
   // Errors lack the warning about untrusted text, so they must not quote titles.

@@ -66,6 +66,14 @@ it('a list stops after ten pages of foreign sessions, and says where to continue
   expect(call).toHaveBeenCalledTimes(10);
 });
 
+it('an agent is told when an upgrade has yet to list older sessions', async () => {
+  const { context } = withMonitor(() => ({ sessions: [], rebuilding: 3 }));
+  const list = await listRecentSessions(context, LIST_INPUT.parse({}));
+  expect(list).toHaveProperty('note', expect.stringContaining('upgrade'));
+  const reading = readSession(context, READ_INPUT.parse({ session: 'old' }));
+  await expect(reading).rejects.toThrow('upgrade');
+});
+
 it.each(['foreign', 'missing'])('reading a %s session fails the same way', async (session) => {
   const { context } = withMonitor(() => ({ sessions: [FOREIGN] }));
   await expect(readSession(context, READ_INPUT.parse({ session }))).rejects.toThrow(
