@@ -101,17 +101,12 @@ it('does not save over a newer file that turns up later, and says why', async ()
   expect(await listFiles(dir.path)).toEqual(['notes.v2.json', 'notices.json']);
 });
 
-it('leaves a versioned file untouched while its plugin is off, and removes deleted sessions once it is back', async () => {
-  await using dir = await tempDir();
-  const unversioned = await store(dir.path, 'other', 0, BOTH);
-  const file = await store(dir.path, 'notes', 1, BOTH);
-  const state = new EndpointState(dir.path, SILENT_LOGGER);
-
-  await state.forgetSessions(keepTwo);
-  expect(JSON.parse(await readFile(unversioned, 'utf8'))).toEqual({ sessions: [TWO] });
-  expect(await readFile(file, 'utf8')).toBe(BOTH);
-
-  await state.open(NOTES);
-  await state.forgetSessions(keepTwo);
-  expect(JSON.parse(await readFile(file, 'utf8'))).toEqual({ sessions: [TWO] });
-});
+it.each([0, 1])(
+  'removes deleted sessions at version %i while the plugin is off',
+  async (version) => {
+    await using dir = await tempDir();
+    const file = await store(dir.path, 'notes', version, BOTH);
+    await new EndpointState(dir.path, SILENT_LOGGER).forgetSessions(keepTwo);
+    expect(JSON.parse(await readFile(file, 'utf8'))).toEqual({ sessions: [TWO] });
+  },
+);
