@@ -1,4 +1,5 @@
 import { writeFileSync } from 'node:fs';
+import { DatabaseSync } from 'node:sqlite';
 
 import { connect } from '@aepkit/client';
 import { RESPOND } from '@aepkit/client/internal/control';
@@ -6,6 +7,7 @@ import { httpPlugin } from '@aepkit/endpoint';
 import { startPlugins, type TestEndpoint } from '@aepkit/endpoint/testing';
 import type { Capture, WireEvent } from '@aepkit/envelope';
 import { HISTORY, historyStore } from '@aepkit/history/storage';
+import { historyFile } from '@aepkit/history/storage/data-folder';
 import { backupData, restoreData } from '@aepkit/history/storage/maintenance';
 import type { Logger, Plugin } from '@aepkit/plugin';
 import { gate } from '@aepkit/taxonomy';
@@ -90,6 +92,24 @@ it('the central monitor has all Events in order when the laptop has stopped, wit
   await laptop.close();
   expect(await readStored(central)).toEqual(events.map(withoutText));
   expect(String(await readStored(central))).not.toContain('private');
+});
+
+it('both sides save their progress under the names that existing histories have', async () => {
+  const central = await startCentral();
+  const laptop = await startLaptop(central.url);
+  await emit(laptop, prompt(0));
+  await allSent(laptop);
+  const readNames = ({ data }: TestEndpoint) => {
+    using db = new DatabaseSync(historyFile(data), { readOnly: true });
+    return db
+      .prepare('SELECT name FROM checkpoints')
+      .all()
+      .map(({ name }) => name);
+  };
+  await expect
+    .poll(() => readNames(laptop))
+    .toEqual(expect.arrayContaining(['id', 'seenAt', `sent to ${central.url}/`]));
+  expect(readNames(central)).toContainEqual(expect.stringMatching(/^received from \w{26} laptop$/));
 });
 
 it('an uplink with a wrong token says so, and retention waits until the Events are sent', async () => {
