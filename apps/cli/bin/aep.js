@@ -29,6 +29,8 @@ if (isHook) {
   if (!import.meta.dirname.includes('_npx')) {
     enableCompileCache(`${import.meta.dirname}/../node_modules/.cache`);
   }
+  // In a clone, npx passes this on from .npmrc. An agent that we start would then install nothing.
+  delete process.env.npm_config_package_lock_only;
   const load = createRequire(import.meta.url);
   if (command === '--version') process.stdout.write(`${load('../package.json').version}\n`);
   else load('../dist/main.js');

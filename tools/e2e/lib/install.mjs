@@ -40,8 +40,9 @@ async function installInto(folder, spec) {
   const draft = mkdtempSync(`${folder}.draft-`);
   try {
     writeJson(join(draft, 'package.json'), { private: true });
-    // The install scripts of the agents put their native programs in place.
-    await npm(['install', '--no-fund', '--no-audit', '--ignore-scripts=false', spec], draft);
+    // The agents' install scripts put their native programs in place. The last flag undoes our .npmrc.
+    const flags = ['--no-fund', '--no-audit', '--ignore-scripts=false', '--no-package-lock-only'];
+    await npm(['install', ...flags, spec], draft);
     if (!existsSync(folder)) renameSync(draft, folder);
   } finally {
     rmSync(draft, { recursive: true, force: true });
