@@ -173,7 +173,7 @@ function describeProgram(context: MonitorContext): readonly string[] {
   switch (context.installation.origin) {
     case 'package':
       return [
-        `the aep command. To remove it, run: npm uninstall -g ${context.installation.packageName}`,
+        `the aep command. To remove it, run this (without -g, if it's in a project): npm uninstall -g ${context.installation.packageName}`,
       ];
     case 'clone':
       return [
