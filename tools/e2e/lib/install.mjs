@@ -40,7 +40,7 @@ async function installInto(folder, spec) {
   const draft = mkdtempSync(`${folder}.draft-`);
   try {
     writeJson(join(draft, 'package.json'), { private: true });
-    // The agents' install scripts put their native programs in place. The last flag undoes our .npmrc.
+    // Install scripts put the agents' native programs in place. The last flag undoes our .npmrc.
     const flags = ['--no-fund', '--no-audit', '--ignore-scripts=false', '--no-package-lock-only'];
     await npm(['install', ...flags, spec], draft);
     if (!existsSync(folder)) renameSync(draft, folder);
