@@ -78,8 +78,6 @@ export async function fillMonitor(home: Home): Promise<Filled<FrozenMonitor>> {
   await appendFile(home.file(FOLLOWED_LOG), `${toLine('notes', 0, { agent: 'scribe' })}\n`);
   await findSession(api, 'notes');
   await fillLiveSessions(home, monitor);
-  // The newer project gets the first color, which it wouldn't if colors were assigned again.
-  await api.call('GET /api/projects');
   await writeTranscript(home, 'imported');
   await aep(home, ['history', 'import', '--from', 'claude-code']);
   await findSession(api, 'imported');
