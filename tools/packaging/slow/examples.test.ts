@@ -21,7 +21,7 @@ const RUN_ELSEWHERE = {
   'docs/reference/compatibility.md': 2,
   'packages/monitor/plugins/docs/core.md': 1,
   'packages/monitor/plugins/docs/live.md': 2,
-  'packages/plugin/README.md': 3,
+  'packages/plugin/README.md': 4,
   // apps/collector: reader
   'packages/client/docs/reference.md': 1,
   // docs/examples/support-chat, and the README's first one in tools/scripts: walkthroughs

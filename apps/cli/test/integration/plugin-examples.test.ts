@@ -57,3 +57,21 @@ it.each([
   const response = await fetch(monitor.url + path, { method, headers });
   expect(await response.json()).toEqual(body);
 });
+
+it("the example of a migration keeps the earlier example's count", async () => {
+  const readme = await readFile(join(ROOT, 'packages/plugin/README.md'), 'utf8');
+  const statement = /const visits = await host[^]*?\}\);$/gm;
+  const [before = '', after = ''] = readme.match(statement) ?? [];
+  const plugins = await Promise.all(files.map((file) => readFile(file, 'utf8')));
+  const plugin = plugins.find((code) => code.includes(before)) ?? '';
+  await writeFile(home.file('migrating.mjs'), plugin.replace(before, after));
+
+  await using other = await tempDir();
+  const state = other.file(`${DATA}/plugin-state`);
+  await mkdir(state, { recursive: true, mode: 0o700 });
+  await writeFile(join(state, 'visits.json'), '{"count":7}', { mode: 0o600 });
+  const upgraded = await startMonitor(aepIn(other.path), ['--plugins', home.file('migrating.mjs')]);
+  await upgraded.process.stop();
+  const migrated = await readFile(join(state, 'visits.v1.json'), 'utf8');
+  expect(JSON.parse(migrated)).toEqual({ count: 7, pages: [] });
+});
