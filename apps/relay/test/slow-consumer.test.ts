@@ -10,12 +10,6 @@ const EVENTS = 6_000;
 interface Message {
   readonly type: string;
   readonly seq?: number;
-  readonly reason?: string;
-  readonly delivered?: readonly {
-    readonly session: string;
-    readonly epoch: number;
-    readonly seq: number;
-  }[];
 }
 
 /** A client of `/socket` that returns its messages when they are read. */
@@ -25,7 +19,6 @@ async function peer(
 ): Promise<{
   socket: WebSocket;
   messages: Message[];
-  ended: Promise<number>;
   until(found: (message: Message) => boolean): Promise<void>;
 }> {
   const socket = new WebSocket(`${url.replace('http', 'ws')}/socket`);
@@ -35,7 +28,6 @@ async function peer(
     messages.push(JSON.parse(data.toString()) as Message);
     wake();
   });
-  const ended = new Promise<number>((resolve) => socket.once('close', resolve));
   await new Promise((resolve) => socket.once('open', resolve));
   socket.send(JSON.stringify({ type: 'hello', versions: ['0.1'], role: 'consumer' }));
   socket.send(JSON.stringify({ type: 'subscribe', id: 'all', from }));
@@ -43,46 +35,31 @@ async function peer(
     while (!messages.some(found)) await new Promise<void>((resolve) => (wake = resolve));
   };
   await until(({ type }) => type === 'subscribed' || type === 'error');
-  return { socket, messages, ended, until };
+  return { socket, messages, until };
 }
 
 describe('relay with a consumer that does not read', () => {
-  it('relay closes a slow consumer with its positions, in limited memory, and the consumer resumes exactly there [B-061, B-181]', async () => {
+  it('relay keeps a slow consumer in limited memory, and later sends it every Event [B-179, B-180]', async () => {
     const relay = await startRelay({ port: 0, 'queue-bytes': 65_536 });
     const slow = await peer(relay.url, []);
     slow.socket.pause();
-    // More than the socket buffers of the system. Nothing may be dropped.
-    const events = buildSession(EVENTS, { severity: 'notice', subject: 'x'.repeat(4_000) });
+    // More than the socket buffers of the system.
+    const events = buildSession(EVENTS, { subject: 'x'.repeat(4_000) });
     let waiting = 0;
     for (let at = 0; at < EVENTS; at += 100) {
       expect(await post(relay.url, events.slice(at, at + 100))).toBe(202);
       waiting = Math.max(waiting, relay.stats().queuedBytes);
-      if (relay.stats().closed['slow-consumer'] > 0) slow.socket.resume();
     }
-    await slow.ended;
+    expect(relay.stats().behind).toBe(1);
+    slow.socket.resume();
+    await slow.until(({ seq }) => seq === EVENTS - 1);
     // The limit, and one commit that may exceed it.
     expect(waiting).toBeLessThan(65_536 + 101 * 4_600);
     const seen = slow.messages
       .filter(({ type }) => type === 'tool.requested')
       .map(({ seq }) => seq);
-    expect(seen.length).toBeLessThan(EVENTS);
-    const closing = slow.messages.at(-1);
-    expect(closing).toMatchObject({
-      type: 'closing',
-      reason: 'slow-consumer',
-      delivered: [{ session: 's1', epoch: 0, seq: seen.at(-1) }],
-    });
-
-    const again = await peer(
-      relay.url,
-      closing?.delivered?.map(({ session, epoch, seq }) => ({ session, epoch, seq })),
-    );
-    await again.until(({ seq }) => seq === EVENTS - 1);
-    const rest = again.messages
-      .filter(({ type }) => type === 'tool.requested')
-      .map(({ seq }) => seq);
-    expect([...seen, ...rest]).toEqual(events.map(({ event }) => event.seq));
-    again.socket.close();
+    expect(seen).toEqual(events.map(({ event }) => event.seq));
+    slow.socket.close();
     await relay.close();
   });
 });

@@ -57,6 +57,8 @@ export async function serveSocket(socket: Socket, context: ServerContext): Promi
   const broker = await Aedes.createBroker({
     connectTimeout: CONNECT_TIMEOUT_MS,
     maxInflightInbound: MAX_UNRELEASED,
+    // A reader that pauses only holds up its own broker, and catches up later.
+    drainTimeout: 0,
   });
   if (socket.destroyed) {
     broker.close();

@@ -1,11 +1,13 @@
 import { NO_CURSOR, type RouteError, type Sink } from '@aepkit/binding';
-import { isCount } from '@aepkit/utils';
+import { backgroundTimers, isCount, within } from '@aepkit/utils';
 import type { Client } from 'aedes';
 
 import { type Status, STATUS_TOPIC } from './protocol.js';
 
 /** The sink's high-water mark, above which Events queue in the backend. */
 const HIGH_WATER_CHARS = 65_536;
+/** How long a connection that's about to be closed waits for its client to read. */
+const FLUSH_MS = 60_000;
 
 /** Publishes Events and status messages to one client, in order. */
 export class Outbox {
@@ -38,17 +40,20 @@ export class Outbox {
       gap: () => this.#sendStatus({ type: 'cursor', cursor: NO_CURSOR }),
       close: (reason) => {
         this.#sendStatus({ type: 'closing', reason });
-        // If the client does not read, the broker ends this wait after a minute.
-        void this.#written.then(() => this.#client.close());
+        void this.#flush().then(() => this.#client.close());
       },
     };
   }
 
-  /** Resolves once the error is written. */
+  /** Resolves once the error is written, or the client has had enough time to read it. */
   sendError({ code, status, message: detail, members, retryAfterMs }: RouteError): Promise<void> {
     const index = isCount(members.index) ? members.index : undefined;
     this.#sendStatus({ type: 'error', code, status, detail, index, retryAfterMs });
-    return this.#written;
+    return this.#flush();
+  }
+
+  async #flush(): Promise<void> {
+    await within(backgroundTimers, FLUSH_MS, this.#written);
   }
 
   #sendStatus(status: Status): void {

@@ -78,7 +78,6 @@ export class StreamSink implements Sink, AsyncIterable<Uint8Array> {
     this.#push(encodeNotice('cursor', NO_CURSOR));
   }
 
-  /** If the client stops reading, weida aborts the reply after its `idleTimeoutMs`. */
   close(reason: CloseReason): void {
     this.#push(encodeNotice('closing', reason));
     this.#isClosed = true;

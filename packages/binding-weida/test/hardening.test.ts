@@ -2,6 +2,7 @@
 import { Access } from '@aepkit/access';
 import { type BackendOptions, createBackend, createHub } from '@aepkit/hub';
 import { buildSession, buildWire } from '@aepkit/testkit';
+import { fakeClock } from '@aepkit/testkit/fake-clock';
 import { defined } from '@aepkit/utils';
 import { connect, type Payload, serve } from '@aepkit/weida';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
@@ -12,11 +13,11 @@ let servers = 0;
 
 type Options = WeidaBindingOptions & Partial<BackendOptions> & { maxConnections?: number };
 
-async function start({ maxConnections = 100, ...options }: Options = {}, idleTimeoutMs = 30_000) {
+async function start({ maxConnections = 100, ...options }: Options = {}) {
   servers += 1;
   const address = `weida+inproc://binding-${servers}`;
   const hub = createHub({ maxQueuedBytes: 200_000, maxConnections });
-  const server = await serve(address, { idleTimeoutMs, shutdownTimeoutMs: 1 });
+  const server = await serve(address, { shutdownTimeoutMs: 1 });
   const access = new Access({ host: '127.0.0.1' });
   const { pingIntervalMs, ...limits } = options;
   weidaBinding(server, createBackend({ hub, access, ...limits }), defined({ pingIntervalMs }));
@@ -148,17 +149,22 @@ describe('a request to /stream', () => {
     expect(await ask('/stream', { live: false })).toEqual(['closing', 'replay-complete']);
   });
 
-  it('/stream closes a reader that never reads, and frees its place when weida gives up', async () => {
-    const { hub, peer, ask } = await start({ maxConnections: 1 }, 500);
-    await peer.request('/stream');
-    const important = { severity: 'error', subject: 'x'.repeat(10_000) };
-    for (let first = 0; first < 100; first += 10) {
-      const batch = buildSession(10, { ...important, first });
-      await ask('/events', batch.map(({ json }) => json).join('\n'));
+  it('/stream waits for a reader that pauses, and then sends it every Event', async () => {
+    const clock = fakeClock();
+    const { hub, peer, ask } = await start();
+    const reply = await peer.request('/stream');
+    const events = buildSession(100, { subject: 'x'.repeat(10_000) });
+    // Having started to read, the client doesn't discard the reply as unused.
+    const chunks = reply[Symbol.asyncIterator]();
+    const first = chunks.next();
+    for (const { json } of events) await ask('/events', json);
+    await clock.advance(120_000);
+    expect(hub.stats()).toMatchObject({ connections: 1, behind: 1 });
+
+    let text = Buffer.from((await first).value).toString();
+    while (!text.endsWith(`${events.at(-1)!.json}\n`)) {
+      text += Buffer.from((await chunks.next()).value).toString();
     }
-    expect(hub.stats()).toMatchObject({ connections: 0, queuedBytes: 0 });
-    await expect
-      .poll(() => ask('/stream', { live: false }))
-      .toEqual(['closing', 'replay-complete']);
+    expect(text).toBe(events.map(({ json }) => `${json}\n`).join(''));
   });
 });

@@ -45,6 +45,11 @@ export class Liveness {
     this.#silentSince = performance.now();
   }
 
+  /** Called when the peer has emptied a full buffer, during which it got no pings to answer. */
+  drained(): void {
+    this.#silentSince = performance.now();
+  }
+
   /** Called when we read again. The silence so far proves nothing, so a probe is called off. */
   resumed(): void {
     this.#silentSince = performance.now();

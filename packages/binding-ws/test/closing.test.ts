@@ -200,7 +200,7 @@ describe('the end of a connection', () => {
 });
 
 describe('a slow consumer', () => {
-  it('slow consumer loses debug and info, is closed with its positions, and resumes exactly there [B-181, B-226]', async () => {
+  it('slow consumer whose queue overflows is closed with its positions, and resumes exactly there [B-181, B-226]', async () => {
     const hub = newHub({ hubOptions: { maxQueuedBytes: 20_000 } });
     const peer = await opened({ hub, hello: CONSUMER });
     await peer.say({ type: 'subscribe', id: 's' });
@@ -211,6 +211,8 @@ describe('a slow consumer', () => {
     await peer.emit(...session.slice(2, 4));
     expect(ids(peer.heard())).toEqual(session.slice(0, 4).map(({ event }) => event.id));
     for (const wire of session.slice(4)) await peer.emit(wire);
+    const data = { text: 'x'.repeat(20_000) };
+    await peer.emit(buildWire({ type: 'x.demo.ping', session: undefined, seq: undefined, data }));
     const said = peer.heard();
     expect(said).toEqual([
       {
@@ -232,7 +234,7 @@ describe('a slow consumer', () => {
     expect(ids(again.heard())).toEqual(session.slice(4).map(({ event }) => event.id));
   });
 
-  it('slow consumer of Events that may be dropped stays connected in limited memory', async () => {
+  it('slow consumer of Events that the log has stays connected in limited memory', async () => {
     const hub = newHub({ hubOptions: { maxQueuedBytes: 20_000 } });
     const peer = await opened({ hub, hello: BOTH });
     await peer.say({ type: 'subscribe', id: 's' });
@@ -243,7 +245,7 @@ describe('a slow consumer', () => {
     }
     expect(peer.wire.closed).toBeUndefined();
     expect(hub.stats().queuedBytes).toBeLessThanOrEqual(20_000);
-    expect(hub.stats().dropped).toBeGreaterThan(20);
+    expect(hub.stats().behind).toBe(1);
   });
 
   it('waiting for a slow consumer ends when it has disconnected', async () => {

@@ -29,7 +29,7 @@ const hello = clientFrame(JSON.stringify(BOTH));
 
 describe('peer that does not read', () => {
   const flood = async (
-    severity: string,
+    attributes: object,
   ): Promise<{ readonly server: Endpoint; readonly heap: number; readonly ended: boolean }> => {
     const server = await endpoint({
       hub: { maxQueuedBytes: 256 * 1024, shutdownTimeoutMs: 50 },
@@ -42,10 +42,11 @@ describe('peer that does not read', () => {
     raw.stall();
     let ended = false;
     raw.socket.on('close', () => (ended = true));
-    const session = buildSession(20, { severity, data: { text: 'x'.repeat(50_000) } });
+    const data = { text: 'x'.repeat(50_000) };
+    const build = () => buildWire({ type: 'x.demo.ping', data, ...attributes });
     let most = 0;
     for (let round = 0; round < 15; round++) {
-      await server.emit(...session);
+      await server.emit(...Array.from({ length: 20 }, build));
       await tick();
       most = Math.max(most, server.hub.stats().queuedBytes);
     }
@@ -53,17 +54,16 @@ describe('peer that does not read', () => {
   };
 
   it('server closes a peer that does not read in limited memory, even if its socket is full [B-181, B-226]', async () => {
-    const { server, heap } = await flood('notice');
+    const { server, heap } = await flood({ session: undefined, seq: undefined });
     await until(() => server.binding.connections === 0);
     expect(heap).toBeLessThan(2 * 1024 * 1024);
     expect(server.hub.stats()).toMatchObject({ connections: 0, closed: { 'slow-consumer': 1 } });
   });
 
-  it('server keeps a peer that does not read if its Events may be dropped [B-226]', async () => {
-    const { server, heap } = await flood('info');
+  it('server keeps a peer that does not read if the log has its Events [B-226]', async () => {
+    const { server, heap } = await flood({});
     expect(heap).toBeLessThan(2 * 1024 * 1024);
-    expect(server.hub.stats()).toMatchObject({ connections: 1 });
-    expect(server.hub.stats().dropped).toBeGreaterThan(50);
+    expect(server.hub.stats()).toMatchObject({ connections: 1, behind: 1 });
   });
 
   it('server stops reading from a peer that does not read its answers', async () => {

@@ -74,6 +74,21 @@ describe('liveness', () => {
     expect(peer.wire.closed).toBeUndefined();
   });
 
+  it('server keeps a peer that reads steadily, although its buffer is too full for pings', async () => {
+    const peer = await opened({ hello: CONSUMER });
+    await peer.say({ type: 'subscribe', id: 's' });
+    peer.wire.stuck = true;
+    for (let minute = 0; minute < 3; minute++) {
+      await peer.emit(buildWire({ data: { text: 'x'.repeat(70_000) } }));
+      peer.wire.buffered = Math.max(peer.wire.buffered, 70_000);
+      await peer.clock.advance(60_000);
+      peer.wire.buffered = 0;
+      peer.connection.sent();
+      await settle();
+    }
+    expect([peer.wire.pings, peer.wire.closed]).toEqual([0, undefined]);
+  });
+
   it('server closes a peer that neither reads nor writes', async () => {
     const peer = await opened();
     peer.wire.buffered = 2 * 1024 * 1024;

@@ -115,8 +115,18 @@ function hubMetrics(sources: HealthSources, excluded: () => ConnectionCounts): M
       read: () => hub.stats().delivered,
     },
     {
+      name: 'aep_catch_ups_total',
+      help: 'How often a consumer fell behind, and had to catch up from the store.',
+      read: () => hub.stats().catchUps,
+    },
+    {
+      name: 'aep_consumers_behind',
+      help: 'Connected consumers that have yet to catch up from the store.',
+      read: () => hub.stats().behind,
+    },
+    {
       name: 'aep_dropped_events_total',
-      help: 'Events that a connected consumer did not get.',
+      help: 'Events that the store deleted before a connected consumer had got them.',
       label: 'reason',
       read: () => ({ 'slow-consumer': hub.stats().dropped }),
     },

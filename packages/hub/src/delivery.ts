@@ -20,6 +20,11 @@ export interface SourcePosition extends Position {
   readonly source: string;
 }
 
+/** Whether a replay from an offset includes the Event. */
+export function isInLog(admission: Admission | undefined): boolean {
+  return admission === 'admitted' || admission === 'late';
+}
+
 /** One Event at one ceiling, created once per commit. */
 export class SharedDelivery implements Delivery {
   wire: WireEvent;
@@ -27,8 +32,7 @@ export class SharedDelivery implements Delivery {
   original: WireEvent | undefined;
   /** Resolves once the Event is redacted. Started lazily, by the first consumer that needs it. */
   redacting: Promise<void> | undefined;
-  /** Whether the log can replay the Event, in which case a queue may drop it and catch up later. */
-  readonly isInLog: boolean;
+  readonly admission: Admission | undefined;
   /** Unique within a commit, so that fan-out can recognize identical batches. 0 in a replay. */
   readonly number: number;
   /** How many batches contain it. Frames are only cached if there are several. */
@@ -38,7 +42,7 @@ export class SharedDelivery implements Delivery {
 
   constructor(event: WireEvent, admission: Admission | undefined, number = 0) {
     this.wire = event;
-    this.isInLog = admission === 'admitted' || admission === 'late';
+    this.admission = admission;
     this.number = number;
   }
 
@@ -56,8 +60,12 @@ export class SharedDelivery implements Delivery {
     this.original = undefined;
   }
 
-  /** Whether it may be shed for a slow consumer (AEP-0003 §8.4). Commands and acks never are. */
-  get isDroppable(): boolean {
+  /**
+   * Whether a queue may leave it out and catch up from the log instead. That includes a resend of a
+   * stored Event, if AEP-0003 §8.4 lets a slow consumer miss it. Commands and acks never may be.
+   */
+  get isSkippable(): boolean {
+    if (this.admission !== 'duplicate') return isInLog(this.admission);
     const { event } = this.wire;
     const severity = severityOf(event);
     // The prefix covers acks, and `isCommand` adds vendor commands, which start with `x.`.
@@ -87,7 +95,6 @@ export class SharedBatch implements DeliveryBatch {
   #isReady = false;
   #latest: readonly SourcePosition[] | undefined;
   #essential: SharedBatch | undefined;
-  #notInLog: SharedBatch | undefined;
   #encoded: Map<Encoder, Uint8Array> | undefined;
 
   constructor(deliveries: readonly SharedDelivery[]) {
@@ -113,16 +120,13 @@ export class SharedBatch implements DeliveryBatch {
     return this.#latest;
   }
 
-  /** The subset that a slow consumer must not lose. */
+  /** The subset that has to stay in a queue, since no catch-up would bring it. */
   get essential(): SharedBatch {
-    this.#essential ??= this.#subset((delivery) => !delivery.isDroppable);
+    if (this.#essential === undefined) {
+      const part = this.deliveries.filter(({ isSkippable }) => !isSkippable);
+      this.#essential = part.length === this.deliveries.length ? this : new SharedBatch(part);
+    }
     return this.#essential;
-  }
-
-  /** The subset that the log can't replay. */
-  get notInLog(): SharedBatch {
-    this.#notInLog ??= this.#subset((delivery) => !delivery.isInLog);
-    return this.#notInLog;
   }
 
   encoded(encoder: Encoder): Uint8Array {
@@ -143,11 +147,6 @@ export class SharedBatch implements DeliveryBatch {
       return Buffer.from(this.deliveries.map(({ wire }) => text(wire)).join(''));
     }
     return Buffer.concat(this.deliveries.map((delivery) => delivery.frame(encoder)));
-  }
-
-  #subset(keep: (delivery: SharedDelivery) => boolean): SharedBatch {
-    const part = this.deliveries.filter(keep);
-    return part.length === this.deliveries.length ? this : new SharedBatch(part);
   }
 }
 

@@ -25,6 +25,7 @@ export { assertLog, replayRemaining, splitCursor } from './event-log.js';
 export { FairMap, toKey } from './fair-map.js';
 export { IngestQueue } from './ingest-queue.js';
 export { enclosingKeys, PrefixIndex, prefixKey } from './prefix-index.js';
+export { MAX_TURNS } from './replay/turns.js';
 export { toRouteError } from './route-error.js';
 export { MAX_SOURCES } from './session-sources.js';
 export { subscriptionBudget, subscriptionBytes } from './subscription-budget.js';

@@ -26,6 +26,13 @@ function cost(...events: WireEvent[]): number {
   );
 }
 
+/** Events that no replay includes (O-45). */
+function agentScoped(count: number): WireEvent[] {
+  return Array.from({ length: count }, () =>
+    buildWire({ type: 'agent.idle', session: undefined, seq: undefined, data: undefined }),
+  );
+}
+
 function idsOf(events: readonly WireEvent[]): string[] {
   return events.map(({ event }) => event.id);
 }
@@ -98,44 +105,28 @@ describe('a sink that is full', () => {
 });
 
 describe('a slow consumer', () => {
-  it('hub drops and counts debug and info Events of a slow consumer, but nothing from notice up [B-179, B-180, E-092, E-093]', async () => {
-    const first = buildWire();
+  it('hub sends a slow consumer every Event, whatever its severity [B-179, B-180, E-092, E-093]', async () => {
     const severities = ['debug', 'info', undefined, 'notice', 'warning', 'error', 'critical'];
-    const events = Array.from({ length: 70 }, (_, i) =>
-      buildWire({ severity: severities[i % 7], data: undefined }),
+    const events = Array.from({ length: 70 }, (_, seq) =>
+      buildWire({ seq, severity: severities[seq % 7], data: undefined }),
     );
-    const kept = events.filter(
-      ({ event }) => !['debug', 'info', undefined].includes(event.severity),
-    );
-    const endpoint = testEndpoint({ maxQueuedBytes: cost(...kept) });
+    const outcomes: string[] = [];
+    const endpoint = testEndpoint({
+      maxQueuedBytes: 2_000,
+      onSlowConsumer: (_, outcome) => outcomes.push(outcome),
+    });
     const sink = new TestSink(1);
     const connection = consumer(endpoint, sink);
-    for (const event of [first, ...events]) await endpoint.publish(event);
-    expect(connection.queuedBytes).toBeLessThanOrEqual(cost(...kept));
-    sink.drain(Infinity);
-    await settle();
-    const got = new Set(sink.ids);
-    for (const { event } of kept) expect(got.has(event.id)).toBe(true);
-    expect(connection.dropped).toBe(events.length + 1 - got.size);
-    expect(connection.dropped).toBeGreaterThan(0);
-    expect(endpoint.hub.stats().dropped).toBe(connection.dropped);
-    expect(sink.closing).toBeUndefined();
-    // The remaining Events are in order.
-    expect(sink.seqs).toEqual([...sink.seqs].sort((a, b) => a! - b!));
-  });
-
-  it('hub drops the oldest Events first', async () => {
-    const events = buildSession(6);
-    const endpoint = testEndpoint({ maxQueuedBytes: cost(...events.slice(3)) });
-    const sink = new TestSink(1);
-    consumer(endpoint, sink);
     for (const event of events) await endpoint.publish(event);
+    expect(connection).toMatchObject({ queuedBytes: 0, isBehind: true });
+    expect(endpoint.hub.stats()).toMatchObject({ behind: 1, catchUps: 1 });
     sink.drain(Infinity);
-    await settle();
-    expect(sink.ids).toEqual(idsOf([events[0]!, ...events.slice(3)]));
+    await expect.poll(() => connection.isBehind).toBe(false);
+    expect([sink.ids, sink.markers, sink.closing]).toEqual([idsOf(events), [], undefined]);
+    expect([connection.dropped, outcomes]).toEqual([0, ['behind']]);
   });
 
-  it('hub never drops commands and acks, whatever their severity', async () => {
+  it('hub leaves out the resends of info Events for a slow consumer, but no command or ack', async () => {
     const types = [
       'control.accepted',
       'control.rejected',
@@ -151,22 +142,24 @@ describe('a slow consumer', () => {
       }),
     );
     const endpoint = testEndpoint({ maxQueuedBytes: cost(...control) });
+    await endpoint.publish(...control.slice(0, 2));
     const sink = new TestSink(1);
     consumer(endpoint, sink);
-    await endpoint.publish(buildWire());
+    const chatter = buildSession(5, { session: 'chatter' });
+    await endpoint.publish(...chatter);
     const link = endpoint.hub.ingest(control, { principal: EVERYTHING, via: 'link' });
     endpoint.log.commit();
     await link;
-    for (const event of buildSession(5, { session: 'chatter' })) await endpoint.publish(event);
+    for (const event of chatter) await endpoint.publish(event);
     sink.drain(Infinity);
     await settle();
-    expect(sink.ids.slice(1)).toEqual(idsOf(control));
+    expect(sink.ids.slice(5)).toEqual(idsOf(control));
   });
 
   it.each([-1, 0, 1])(
-    'hub closes a slow consumer only if Events that must not be dropped exceed the limit: %i bytes over [B-180, B-181]',
+    'hub closes a slow consumer only if Events that no replay includes exceed the limit: %i bytes over [B-180, B-181]',
     async (beyond) => {
-      const events = buildSession(4, { severity: 'notice' });
+      const events = agentScoped(4);
       const endpoint = testEndpoint({ maxQueuedBytes: cost(...events.slice(1)) - beyond });
       const sink = new TestSink(1);
       consumer(endpoint, sink);
@@ -185,7 +178,7 @@ describe('a slow consumer', () => {
     await endpoint.publish(a[0]!, b[0]!, a[1]!);
     await endpoint.publish(b[1]!, a[2]!);
     await endpoint.publish(a[3]!);
-    await endpoint.publish(a[4]!);
+    await endpoint.publish(a[4]!, ...agentScoped(3));
     expect(sink.closing).toEqual({
       type: 'close',
       reason: 'slow-consumer',
@@ -222,19 +215,14 @@ describe('a slow consumer', () => {
     const endpoint = testEndpoint({ maxQueuedBytes });
     const sink = new TestSink(1);
     const connection = consumer(endpoint, sink);
-    const event = buildWire({ data: { tool: { name: 'x'.repeat(1_000) } } });
-    for (let i = 0; i < 20_000; i += 200) {
-      await endpoint.publish(...Array.from({ length: 200 }, () => event));
+    const data = { tool: { name: 'x'.repeat(1_000) } };
+    for (let i = 0; i < 10; i++) {
+      await endpoint.publish(...buildSession(200, { session: `s${i}`, data }), ...agentScoped(1));
     }
     expect(connection.queuedBytes).toBeLessThanOrEqual(maxQueuedBytes);
     expect(endpoint.hub.stats().queuedBytes).toBe(connection.queuedBytes);
-    expect(connection.dropped).toBeGreaterThan(19_000);
     expect(sink.closing).toBeUndefined();
-    await endpoint.publish(
-      ...Array.from({ length: 200 }, () =>
-        buildWire({ severity: 'error', data: { tool: { name: 'x'.repeat(1_000) } } }),
-      ),
-    );
+    await endpoint.publish(...agentScoped(400));
     expect(sink.closing?.reason).toBe('slow-consumer');
     expect(endpoint.hub.stats()).toMatchObject({
       queuedBytes: 0,
@@ -250,7 +238,7 @@ describe('a slow consumer', () => {
     consumer(endpoint, quick);
     const events = buildSession(20, { severity: 'notice' });
     for (const event of events) await endpoint.publish(event);
-    expect(slow.closing?.reason).toBe('slow-consumer');
+    expect(slow.ids).toHaveLength(1);
     expect(quick.ids).toEqual(idsOf(events));
   });
 
@@ -415,8 +403,8 @@ describe('a replay', () => {
     expect(sink.closing?.reason).toBe('replay-stalled');
   });
 
-  it('hub waits without limit if replayStallMs is Infinity', async () => {
-    const endpoint = stalling({ replayStallMs: Infinity });
+  it('hub waits without limit by default', async () => {
+    const endpoint = { clock: fakeClock(), ...testEndpoint() };
     await endpoint.publish(...buildSession(3));
     const sink = new TestSink(1);
     consumer(endpoint, sink, { from: 'all' });
@@ -428,24 +416,18 @@ describe('a replay', () => {
 
   it('hub reads live Events that do not fit into the queue during a replay from the log, and loses none [B-110, B-215, B-225]', async () => {
     const endpoint = testEndpoint({ maxQueuedBytes: 2_000, replayWriteBytes: 1 });
-    const before = buildSession(5);
+    const before = buildSession(5, { severity: 'notice' });
     await endpoint.publish(...before);
     const sink = new TestSink(1);
     const connection = consumer(endpoint, sink, { from: 'all' });
     await settle();
     const during = buildSession(50, { session: 's1', first: 100 });
-    const agentScoped = buildWire({
-      type: 'agent.idle',
-      session: undefined,
-      seq: undefined,
-      data: undefined,
-      severity: 'notice',
-    });
-    for (const event of [...during, before[0]!, agentScoped]) await endpoint.publish(event);
+    const [idle] = agentScoped(1);
+    for (const event of [...during, before[0]!, idle!]) await endpoint.publish(event);
     expect(connection.queuedBytes).toBeLessThanOrEqual(2_000);
     sink.drain(Infinity);
     await settle(200);
-    expect(sink.ids).toEqual(idsOf([...before, ...during, before[0]!, agentScoped]));
+    expect(sink.ids).toEqual(idsOf([...before, ...during, before[0]!, idle!]));
     expect(connection.dropped).toBe(0);
     expect(endpoint.log.replays.map(({ from }) => from.type)).toEqual(['all', 'offset']);
     const live = buildWire({ session: 's1', seq: 1_000 });
@@ -474,18 +456,10 @@ describe('a replay', () => {
     const endpoint = testEndpoint({ maxQueuedBytes: cost(event!) * 3, replayWriteBytes: 1 });
     await endpoint.publish(event!);
     const sink = new TestSink(1);
-    const connection = consumer(endpoint, sink, { from: 'all' });
+    consumer(endpoint, sink, { from: 'all' });
     await settle();
     for (let i = 0; i < 3; i++) await endpoint.publish(event!);
     expect(sink.closing).toBeUndefined();
-    const quiet = buildWire({
-      type: 'agent.idle',
-      session: undefined,
-      seq: undefined,
-      data: undefined,
-    });
-    await endpoint.publish(quiet);
-    expect(connection.dropped).toBe(1);
     await endpoint.publish(event!);
     expect(sink.closing?.reason).toBe('slow-consumer');
   });

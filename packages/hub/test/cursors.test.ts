@@ -228,7 +228,7 @@ it('cursors follow Events, come seldom without a match, and never unasked or whi
   expect([counts(), clock.pending()]).toEqual([[2, 2, 0], 0]);
 });
 
-it('a slow consumer gets no cursor past its queue, and is disconnected instead of losing Events', async () => {
+it('a slow consumer gets no cursor past its queue, and catches up from the log', async () => {
   const clock = fakeClock();
   const hub = createHub({ maxQueuedBytes: 1000 });
   const { sink, cursors } = await subscribe(hub, { cursor: '' });
@@ -237,11 +237,10 @@ it('a slow consumer gets no cursor past its queue, and is disconnected instead o
     await emit(hub, session);
     await clock.advance(5000);
   }
-  expect([cursors.length, hub.stats().dropped, sink.seen.at(-1)]).toMatchObject([
-    1,
-    0,
-    { reason: 'slow-consumer' },
-  ]);
+  expect([cursors.length, hub.stats().behind]).toEqual([1, 1]);
+  sink.drain(Infinity);
+  await settle();
+  expect([sink.ids.join(''), cursors.at(-1)]).toEqual(['abcdefgh', await takeCursor(hub)]);
 });
 
 /** Checks that each cursor resumes exactly where it came, and returns those places. */

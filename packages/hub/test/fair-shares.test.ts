@@ -4,7 +4,7 @@ import { expect, it } from 'vitest';
 
 import { MAX_NAME_LENGTH } from '../src/check-batch.js';
 import { createHub, createRouter, type Hub, memoryLog } from '../src/index.js';
-import { MAX_REPLAYS } from '../src/replay-turns.js';
+import { MAX_LINE_TURNS } from '../src/replay/turns.js';
 import { commandOf, peer } from './router/support.js';
 import { EVERYTHING, POST, settle, TestSink } from './support.js';
 
@@ -69,9 +69,9 @@ it("a sender's replays beyond the limit wait for its earlier ones, but nobody el
   };
 
   const first = await replay('kim');
-  for (let count = 1; count < MAX_REPLAYS; count++) await replay('kim');
+  for (let count = 1; count < MAX_LINE_TURNS; count++) await replay('kim');
   const waiting = [await replay('kim'), await replay('kim'), await replay('kim')];
-  expect(reads).toBe(MAX_REPLAYS);
+  expect(reads).toBe(MAX_LINE_TURNS);
   expect(await replay('ada')).toMatchObject({ hasStarted: true });
   expect(await replay('kim', { cursor })).toMatchObject({ hasStarted: true });
   reads = 0;
@@ -85,7 +85,9 @@ it("consumers that don't read hold up no other replay of their sender", async ()
   const hub = createHub();
   await hub.ingest([buildWire()], POST);
   const stalled = { write: () => false, drained: () => new Promise(() => undefined) };
-  const sinks = Array.from({ length: MAX_REPLAYS }, () => Object.assign(new TestSink(), stalled));
+  const sinks = Array.from({ length: MAX_LINE_TURNS }, () =>
+    Object.assign(new TestSink(), stalled),
+  );
   const reader = new TestSink();
   for (const sink of [...sinks, reader]) {
     connect(hub, 'kim', sink).subscribe({ id: 's', from: 'all' });

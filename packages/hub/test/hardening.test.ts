@@ -166,10 +166,14 @@ describe('many', () => {
     expect(stuck.writes).toHaveLength(1);
     // One large commit does not make a consumer slow. It is slow if Events still wait when the next
     // commit arrives.
-    expect(endpoint.hub.stats().dropped).toBe(0);
+    expect(endpoint.hub.stats().behind).toBe(0);
     await endpoint.publish(buildWire());
     expect(endpoint.hub.stats().queuedBytes).toBeLessThanOrEqual(500_000);
-    expect(endpoint.hub.stats().dropped).toBeGreaterThan(1_000);
+    expect(endpoint.hub.stats().behind).toBe(1);
+    endpoint.log.chunk = 1_000;
+    stuck.drain(Infinity);
+    await expect.poll(() => endpoint.hub.stats().behind).toBe(0);
+    expect(stuck.ids).toEqual(quick.ids);
   });
 });
 

@@ -263,6 +263,8 @@ describe('stats', () => {
       unbuffered: 1,
       rejected: 1,
       delivered: 6,
+      catchUps: 0,
+      behind: 0,
       dropped: 0,
       replays: 0,
       gaps: 0,

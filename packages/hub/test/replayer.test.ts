@@ -207,7 +207,7 @@ describe('a replay that ends', () => {
     expect(sink.events).toHaveLength(3);
   });
 
-  it('hub closes a consumer whose next Event was evicted, and the resume gets a gap marker [B-218]', async () => {
+  it('hub closes a sink that cannot be told of an eviction, and the resume gets a gap marker [B-218]', async () => {
     const endpoint = testEndpoint({ depth: 4, replayWriteBytes: 1 });
     await endpoint.publish(...buildSession(4, { session: 'x' }));
     const sink = new TestSink(1);

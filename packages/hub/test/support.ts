@@ -234,8 +234,11 @@ export class TestLog implements EventLog {
   *#steps(from: ReplayFrom, upTo: LogOffset): Generator<Replayed> {
     if (from.type === 'offset') {
       const all = [...this.#held.values()].flat().sort((a, b) => a.order - b.order);
-      for (const { wire, order } of all) {
-        if (order > from.offset && order <= upTo) yield this.#still(wire);
+      const isAhead = ({ order }: Held) => order > from.offset && order <= upTo;
+      if (from.skipEvicted !== true && [...this.#evicted.values()].some(isAhead))
+        {throw evictedError();}
+      for (const { wire, order } of all.filter(isAhead)) {
+        yield { ...this.#still(wire), offset: order };
       }
       return;
     }
@@ -262,11 +265,9 @@ export class TestLog implements EventLog {
   }
 
   /** Events that were evicted after the replay began are missing. */
-  #still(wire: WireEvent): Replayed {
-    const evicted = this.#evicted.get(wire.event.session!);
-    if (evicted !== undefined && !before(evicted.wire.event, wire.event)) {
-      throw Object.assign(new Error('evicted'), { code: 'replay-evicted' });
-    }
+  #still(wire: WireEvent): Extract<Replayed, { type: 'event' }> {
+    const last = this.#evicted.get(wire.event.session!);
+    if (last !== undefined && !before(last.wire.event, wire.event)) throw evictedError();
     return { type: 'event', wire };
   }
 
@@ -276,7 +277,10 @@ export class TestLog implements EventLog {
     if (this.#ids.has(key)) return 'duplicate';
     if (session === undefined || seq === undefined) return 'unbuffered';
     const evicted = this.#evicted.get(session);
-    if (evicted !== undefined && !before(evicted.wire.event, wire.event)) return 'late';
+    if (evicted !== undefined && !before(evicted.wire.event, wire.event)) {
+      this.#order += 1;
+      return 'late';
+    }
     this.#ids.add(key);
     const held = this.#held.get(session) ?? [];
     this.#held.set(session, held);
@@ -285,6 +289,10 @@ export class TestLog implements EventLog {
     if (held.length > this.buffer) this.#evicted.set(session, held.shift()!);
     return 'admitted';
   }
+}
+
+function evictedError(): Error {
+  return Object.assign(new Error('evicted'), { code: 'replay-evicted' });
 }
 
 function before(a: { epoch?: number; seq?: number }, b: { epoch?: number; seq?: number }): boolean {

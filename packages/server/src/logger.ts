@@ -44,7 +44,8 @@ export const WARN_INTERVAL_MS = 60_000;
 const MAX_KINDS = 1000;
 const MAX_SLOW_WARNINGS = 20;
 const SLOW_MESSAGES = {
-  dropped: 'a consumer is too slow, so its debug and info Events are being dropped',
+  behind: 'a consumer has fallen behind, and is catching up from the store',
+  dropped: 'a slow consumer has missed Events that the store no longer had. Keep more of them',
   disconnected: 'a consumer was too slow, and has been disconnected',
 };
 

@@ -32,6 +32,11 @@ export class IncomingRequest extends Message {
   readonly replyHeader: Metadata = {};
   /** Asks the requester to report on the reply. Set it before the handler returns. */
   replyReport: ReportOptions | undefined;
+  /**
+   * Whether the reply waits for a requester that stops reading, instead of failing after
+   * `idleTimeoutMs`. It suits a reply that never ends. Set it before the handler returns.
+   */
+  replyWaits = false;
   #signal: AbortSignal | undefined;
 
   /** Aborted when the requester gives up or dies. */
@@ -82,7 +87,10 @@ async function writeReply(
   const { header, body } = toOutgoing(undefined, payload, request.replyHeader);
   const { replyReport } = request;
   const reportFields = replyReport && session.reports.requestWithTimeout(replyReport, stream);
+  const { idleTimeoutMs } = stream;
+  if (request.replyWaits) stream.idleTimeoutMs = Infinity;
   await writeTransfer(stream, encodeHead({ ...header, ...reportFields }, session.agreed), body);
+  stream.idleTimeoutMs = idleTimeoutMs;
 }
 
 /** The stream also fails if the source of a streamed reply does, but then with our own error. */

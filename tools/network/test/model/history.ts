@@ -24,8 +24,7 @@ export interface Emitted {
   readonly source: string;
   readonly session: string;
   readonly type: string;
-  /** A consumer without cursors may lose anything less severe (AEP-0003 §8.4). */
-  readonly severity: 'notice' | 'error';
+  readonly severity: 'info' | 'notice' | 'error';
   readonly position?: { readonly epoch: number; readonly seq: number };
   readonly at: Moment;
   /** Empty if an upstream has lost it. */
@@ -85,6 +84,8 @@ export interface Observations {
   readonly gaps: Gap[];
   /** Each time that it had read everything, including a fresh cursor. */
   readonly caughtUp: Moment[];
+  /** Why the hub ended each connection that it did. */
+  readonly closings: string[];
 }
 
 export interface History extends Scenario, Readonly<Observations> {

@@ -36,7 +36,8 @@ type GapRule = 'a gap without a loss' | 'more gaps than losses';
 export type Violation =
   | { readonly rule: EventRule; readonly event: Emitted }
   | { readonly rule: GapRule; readonly gap: Gap }
-  | { readonly rule: 'no gap after undone commits'; readonly undo: Undo };
+  | { readonly rule: 'no gap after undone commits'; readonly undo: Undo }
+  | { readonly rule: 'disconnected for being slow' };
 
 /** Returns every broken promise. */
 export function judge(history: History): Violation[] {
@@ -45,6 +46,7 @@ export function judge(history: History): Violation[] {
     ...checkStorage(history),
     ...checkFilter(history),
     ...checkDelivery(history),
+    ...checkClosings(history),
     ...(isByCursor ? [...checkUndos(history), ...checkGaps(history)] : []),
   ];
 }
@@ -66,6 +68,17 @@ function* checkFilter(history: History): Generator<Violation> {
     if (receiptsOf(history, event).length > 0 && !matchesFilter(history, event)) {
       yield { rule: 'delivered against the filter', event };
     }
+  }
+}
+
+/** A slow consumer catches up, unless Events that no replay includes overflow its queue. */
+function* checkClosings({ closings, events }: History): Generator<Violation> {
+  const mayOverflow = events.some(({ attempts }) =>
+    attempts.some(({ admission }) => admission === 'duplicate' || admission === 'unbuffered'),
+  );
+  const forbidden = ['replay-evicted', 'replay-stalled', ...(mayOverflow ? [] : ['slow-consumer'])];
+  if (closings.some((reason) => forbidden.includes(reason))) {
+    yield { rule: 'disconnected for being slow' };
   }
 }
 

@@ -99,8 +99,13 @@ function describeSender(sender: string): string | undefined {
   return sender === 'anonymous' ? 'no token' : `as ${sender}`;
 }
 
+function describeBacklog({ isBehind, queuedBytes }: ConnectedPeer): string {
+  if (isBehind) return 'catching up from the history';
+  return queuedBytes === 0 ? 'no backlog' : `${formatBytes(queuedBytes)} behind`;
+}
+
 function Peer({ peer }: { peer: ConnectedPeer }) {
-  const { role, origin, sender, accepts, subscriptions, queuedBytes, dropped } = peer;
+  const { role, origin, sender, accepts, subscriptions, dropped } = peer;
   const obstacle = role === 'consumer' ? undefined : findObstacle(peer);
   return (
     <li>
@@ -121,8 +126,8 @@ function Peer({ peer }: { peer: ConnectedPeer }) {
           <p class={dropped > 0 ? 'small ask' : 'small dim'}>
             {joinParts([
               formatCount(subscriptions, 'subscription'),
-              queuedBytes === 0 ? 'no backlog' : `${formatBytes(queuedBytes)} behind`,
-              dropped > 0 && `${formatCount(dropped, 'Event')} dropped, since it reads too slowly`,
+              describeBacklog(peer),
+              dropped > 0 && `${formatCount(dropped, 'Event')} deleted before it read them`,
             ])}
           </p>
         )}

@@ -26,6 +26,7 @@ const CONNECTED_PEER = Type.Object({
   claims: NUMBER,
   subscriptions: NUMBER,
   queuedBytes: NUMBER,
+  isBehind: Type.Boolean(),
   dropped: NUMBER,
 });
 

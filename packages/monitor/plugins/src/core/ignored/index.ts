@@ -43,7 +43,7 @@ export const ignoredPlugin = definePlugin({
           };
         })
         .reverse()
-        .sort((a, b) => b.dropped - a.dropped || b.queuedBytes - a.queuedBytes);
+        .sort((a, b) => Number(b.isBehind) - Number(a.isBehind) || b.queuedBytes - a.queuedBytes);
       return { connections: connections.slice(0, MAX_CONNECTIONS), total: connections.length };
     });
   },

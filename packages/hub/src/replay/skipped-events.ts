@@ -1,0 +1,155 @@
+import type { FairBudget } from '@aepkit/binding';
+import { comparePositions, type SeqPosition, sessionKey, type WireEvent } from '@aepkit/envelope';
+
+import { isInLog, type SharedBatch, sourcePositionOf } from '../delivery.js';
+import type { Exhausted } from '../event-log.js';
+import { SessionAllowance } from './session-budget.js';
+
+/** The positions of one source in one session that are still due. */
+interface Span {
+  readonly session: string;
+  first: SeqPosition;
+  /** Undefined if it's unknown. */
+  last: SeqPosition | undefined;
+  /** How many evictions its position has been checked against. */
+  checked: number;
+}
+
+/** The Events of a batch that a catch-up reads from the log. */
+interface Summary {
+  readonly count: number;
+  /** By `sessionKey`. */
+  readonly spans: ReadonlyMap<string, Span>;
+}
+
+const SESSION_START: SeqPosition = { epoch: 0, seq: 0 };
+
+/** Consumers that are behind share their batches, and so this work. */
+const summaries = new WeakMap<SharedBatch, Summary>();
+
+/**
+ * What a consumer has yet to get from the log. A log doesn't say which Events it has evicted, but a
+ * gap marker has to name their session (AEP-0003 §5).
+ */
+export class SkippedEvents {
+  readonly #allowance: SessionAllowance | undefined;
+  readonly #spans = new Map<string, Span>();
+  /** How many Events are due. `Infinity` if that's unknown. */
+  #count = 0;
+  #evictions = 0;
+  /** Whether every session with Events that are due has a span. */
+  #hasAllSessions = true;
+  #hasMarked = false;
+
+  /** @param budget undefined if the consumer needs no markers, since it has cursors */
+  constructor(budget: FairBudget | undefined, connection: string) {
+    this.#allowance = budget && new SessionAllowance(budget, connection);
+  }
+
+  /** For a replay of everything, which doesn't know what's ahead. */
+  static unknown(budget: FairBudget, connection: string): SkippedEvents {
+    const skipped = new SkippedEvents(budget, connection);
+    skipped.#hasAllSessions = false;
+    skipped.stopCounting();
+    return skipped;
+  }
+
+  /** How many Events the log no longer had, as far as that's known. Read it after the catch-up. */
+  get dropped(): number {
+    return this.#evictions === 0 || this.#count === Infinity ? 0 : Math.max(0, this.#count);
+  }
+
+  /** Whether Events may be missing that no marker has told of. Read it after the last marker. */
+  get hasUnmarkedLoss(): boolean {
+    return this.#evictions > 0 && this.#count > 0 && !(this.#hasAllSessions && this.#hasMarked);
+  }
+
+  add(batch: SharedBatch): void {
+    const { count, spans } = summarize(batch);
+    this.#count += count;
+    if (this.#allowance === undefined) return;
+    for (const [key, span] of spans) {
+      const known = this.#spans.get(key);
+      if (known !== undefined) widen(known, span);
+      else if (this.#allowance.take(key)) this.#spans.set(key, { ...span });
+      else this.#hasAllSessions = false;
+    }
+  }
+
+  /** Call this if a subscription ends, since some of the Events may no longer be wanted. */
+  stopCounting(): void {
+    this.#count = Infinity;
+  }
+
+  recordEviction(): void {
+    this.#evictions += 1;
+  }
+
+  /** Records an Event that's about to be sent. Returns the marker that has to precede it. */
+  deliver(wire: WireEvent): Exhausted | undefined {
+    this.#count -= 1;
+    if (this.#spans.size === 0 && this.#evictions === 0) return undefined;
+    const position = sourcePositionOf(wire);
+    const span = position && this.#findSpan(sessionKey(position), position.session);
+    if (position === undefined || span === undefined) return undefined;
+    const order = comparePositions(position, span.first);
+    if (order < 0) return undefined;
+
+    const { session, epoch, seq } = position;
+    // With a filter, positions jump all the time, so each eviction explains only one jump.
+    const hasGap = order > 0 && span.checked < this.#evictions;
+    span.checked = this.#evictions;
+    span.first = { epoch, seq: seq + 1 };
+    this.#hasMarked ||= hasGap;
+    return hasGap ? { session, epoch, seq } : undefined;
+  }
+
+  /** Returns a marker for each session whose last Events never came. */
+  *finish(): Generator<Exhausted> {
+    if (this.#evictions === 0) return;
+    for (const { session, first, last } of this.#spans.values()) {
+      if (last === undefined || comparePositions(first, last) > 0) continue;
+      this.#hasMarked = true;
+      yield { session, epoch: last.epoch, seq: last.seq + 1 };
+    }
+  }
+
+  release(): void {
+    this.#allowance?.release();
+    this.#spans.clear();
+  }
+
+  /** After an eviction, a session without a span may lack anything since its start. */
+  #findSpan(key: string, session: string): Span | undefined {
+    const known = this.#spans.get(key);
+    if (known !== undefined || this.#hasAllSessions || this.#evictions === 0) return known;
+    if (this.#allowance?.take(key) !== true) return undefined;
+    const span = { session, first: SESSION_START, last: undefined, checked: 0 };
+    this.#spans.set(key, span);
+    return span;
+  }
+}
+
+function summarize(batch: SharedBatch): Summary {
+  const cached = summaries.get(batch);
+  if (cached !== undefined) return cached;
+  const stored = batch.deliveries.filter(({ admission }) => isInLog(admission));
+  const spans = new Map<string, Span>();
+  for (const { wire } of stored) {
+    const position = sourcePositionOf(wire);
+    if (position === undefined) continue;
+    const span = { session: position.session, first: position, last: position, checked: 0 };
+    const key = sessionKey(position);
+    const known = spans.get(key);
+    if (known === undefined) spans.set(key, span);
+    else widen(known, span);
+  }
+  const summary = { count: stored.length, spans };
+  summaries.set(batch, summary);
+  return summary;
+}
+
+function widen(span: Span, { first, last = first }: Span): void {
+  if (comparePositions(first, span.first) < 0) span.first = first;
+  if (comparePositions(last, span.last ?? last) > 0) span.last = last;
+}

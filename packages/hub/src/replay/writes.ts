@@ -1,0 +1,160 @@
+import { setImmediate } from 'node:timers/promises';
+
+import { isOutsidePrefixes } from '@aepkit/access/internal/principal';
+import type { WireEvent } from '@aepkit/envelope';
+import { headOf } from '@aepkit/envelope/internal';
+
+import { SharedBatch, SharedDelivery } from '../delivery.js';
+import type { LogOffset } from '../event-log.js';
+import {
+  CEILINGS,
+  type LiveSubscription,
+  lower,
+  type QueuedBatch,
+  soleElement,
+  widestRank,
+} from '../fanout.js';
+import type { HubState } from '../hub-state.js';
+import { needsPipeline } from '../redaction.js';
+import type { ReplaySegment } from '../segments.js';
+import type { ReplaySource, Step } from './contracts.js';
+import { createHint } from './hint.js';
+
+/** `epoch` is left out: a head has 0 where the Event has none, which a filter tells apart. */
+const HEAD_KEYS: readonly string[] = ['type', 'source', 'session'];
+/** A log's pages can be tiny. They count as one until they have filled this many writes. */
+const PAGE_WRITES = 4;
+
+/** Events that go out together, and what follows them. */
+export interface Write extends QueuedBatch {
+  readonly marker: Exclude<Step, { type: 'event' }> | undefined;
+  /** The checkpoint before these Events, if they're the first of a first replay. */
+  readonly start: LogOffset | undefined;
+  /** How far a replay in log order has got, including the marker. */
+  readonly offset: LogOffset | undefined;
+  /** Whether it uses up a page, so that stopping here wastes nothing. */
+  readonly endsPage: boolean;
+}
+
+/**
+ * Cuts a replay into bounded writes, selecting Events as fan-out would: once each, at the widest
+ * matching ceiling (AEP-0003 §5, §6.5).
+ */
+export class ReplayWrites {
+  readonly #hub: HubState;
+  readonly #source: ReplaySource;
+  readonly #subscriptions: readonly LiveSubscription[];
+  readonly #match: (wire: WireEvent) => readonly LiveSubscription[];
+  readonly #deliveries: SharedDelivery[] = [];
+  readonly #matched: (readonly LiveSubscription[])[] = [];
+  #offset: LogOffset | undefined;
+  /** The text that was read for this write and in this turn, whether or not it matched. */
+  #writeChars = 0;
+  #turnChars = 0;
+  #maxDeliveries: number;
+  /** Whether the consumer has yet to get a checkpoint, which has to precede its first Event. */
+  #needsStart: boolean;
+  #start: LogOffset | undefined;
+
+  constructor(hub: HubState, source: ReplaySource, { type, from, subscriptions }: ReplaySegment) {
+    this.#hub = hub;
+    this.#source = source;
+    this.#subscriptions = subscriptions;
+    this.#match = eventMatcher(subscriptions);
+    this.#needsStart = from?.isFirst === true;
+    // A checkpoint follows each write. A resumed replay starts with short ones, so that it gets
+    // somewhere even if each connection breaks after a few Events.
+    const isResumed = type === 'replay' && from?.type === 'offset' && !this.#needsStart;
+    this.#maxDeliveries = isResumed ? 1 : Infinity;
+  }
+
+  /**
+   * Continues after the last write. Yields to the event loop between writes, even if the filters
+   * reject most Events.
+   */
+  async *read(): AsyncGenerator<Write> {
+    const { events: log, replayWriteBytes } = this.#hub.options;
+    this.#turnChars = 0;
+    for await (const steps of this.#source.read(await createHint(log, this.#subscriptions))) {
+      for (const step of steps) {
+        if (step.type === 'event') {
+          if (!this.#add(step)) continue;
+          yield this.#take();
+          await setImmediate();
+        } else if (step.type !== 'session-end' || step.gap === true) {
+          // A gap marker goes between the previous session's Events and its own (AEP-0003 §5).
+          yield this.#take(step);
+        }
+      }
+      if (this.#turnChars >= PAGE_WRITES * replayWriteBytes) yield this.#take(undefined, true);
+    }
+    yield this.#take();
+  }
+
+  /** Returns whether the write is complete. */
+  #add({ wire, offset }: Extract<Step, { type: 'event' }>): boolean {
+    if (this.#needsStart && offset !== undefined) {
+      this.#needsStart = false;
+      this.#start = offset - 1;
+    }
+    const matching = this.#match(wire);
+    if (matching.length > 0) {
+      this.#deliveries.push(toDelivery(wire, widestRank(matching), this.#hub.fanout.redacts));
+      if (this.#subscriptions.length > 1) this.#matched.push(matching);
+    }
+    this.#offset = offset;
+    this.#writeChars += wire.json.length;
+    this.#turnChars += wire.json.length;
+    const isComplete =
+      this.#writeChars >= this.#hub.options.replayWriteBytes ||
+      this.#deliveries.length >= this.#maxDeliveries;
+    if (isComplete) this.#maxDeliveries *= 4;
+    return isComplete;
+  }
+
+  #take(marker?: Write['marker'], endsPage = false): Write {
+    if (marker !== undefined) this.#offset = marker.type === 'loss' ? marker.offset : undefined;
+    const start = this.#start;
+    this.#start = undefined;
+    this.#writeChars = 0;
+    return {
+      batch: new SharedBatch(this.#deliveries.splice(0)),
+      sole: soleElement(this.#subscriptions),
+      matched: this.#matched.splice(0),
+      marker,
+      start,
+      offset: this.#offset,
+      endsPage,
+    };
+  }
+}
+
+/** Returns a function that finds the subscriptions that want an Event, and may have it. */
+function eventMatcher(
+  subscriptions: readonly LiveSubscription[],
+): (wire: WireEvent) => readonly LiveSubscription[] {
+  // Logs may parse Events lazily. The empty filter needs no attributes, and the usual ones need
+  // only the head, if the log has one.
+  const sole = soleElement(subscriptions);
+  if (sole?.filter.text === '{}' && sole.consumer.principal.only?.sessionPrefixes === undefined) {
+    return () => subscriptions;
+  }
+  const isHeadEnough = subscriptions.every(({ filter }) =>
+    Object.keys(filter.source).every((key) => HEAD_KEYS.includes(key)),
+  );
+  return (wire) => {
+    const attributes = isHeadEnough ? headOf(wire) : wire.event;
+    return subscriptions.filter(
+      ({ closed, filter, consumer }) =>
+        !closed &&
+        !isOutsidePrefixes(consumer.principal, attributes.session) &&
+        filter.matches(attributes),
+    );
+  };
+}
+
+function toDelivery(stored: WireEvent, rank: number, redacts: boolean): SharedDelivery {
+  const delivery = new SharedDelivery(lower(stored, rank), 'admitted');
+  if (redacts && needsPipeline(stored, CEILINGS[rank])) delivery.original = stored;
+  return delivery;
+}
