@@ -108,6 +108,24 @@ export const CHECKS: readonly LogCheck[] = [
     },
   },
   {
+    name: 'resume-offsets',
+    rule: 'The rest follows an offset from a commit, or from a replay of all that gives one',
+    async run(log, trial) {
+      const batches = trial.watch(log);
+      const before = log.offset();
+      await log.append(trial.events(2, 2, 0, 1));
+      const readAfter = async (offset: number) =>
+        seqs(await trial.replay(log, { type: 'offset', offset }));
+      deepStrictEqual(await readAfter(batches[0]?.offsets?.[0] ?? before + 1), [0, 1]);
+
+      const hint = { sessions: new Set([trial.session]) };
+      const all = (await Array.fromAsync(log.replay(ALL, log.offset(), hint))).flat();
+      const offsets = all.flatMap((step) => (step.type === 'event' ? (step.offset ?? []) : []));
+      const sorted = offsets.toSorted((a, b) => a - b);
+      deepStrictEqual(offsets, sorted, "a replay of all gives offsets, but isn't in log order");
+    },
+  },
+  {
     name: 'senders',
     rule: "Behind a hub, only a session's first sender can add to it",
     async run(log, trial) {

@@ -13,8 +13,9 @@ import {
   tempDir,
   watchLogger,
 } from '@aepkit/testkit';
+import { fakeClock } from '@aepkit/testkit/fake-clock';
 import { connectAsync, type IClientOptions, type MqttClient } from 'mqtt';
-import { afterAll, expect, it, onTestFinished } from 'vitest';
+import { afterAll, expect, it, onTestFinished, vi } from 'vitest';
 
 import { connect } from '../src/client/index.js';
 import plugin from '../src/plugin.js';
@@ -205,4 +206,21 @@ it('MQTT uses TLS if the endpoint has a certificate', async () => {
   const { client } = await open({ rejectUnauthorized: false }, advertised[0]);
   await client.publishAsync('aep/events', event('tls').json, { qos: 1 });
   expect(secure.stats().ingested).toBe(1);
+});
+
+it('a reader that pauses for minutes stays connected, and then gets every Event', async () => {
+  const reader = await open({ keepalive: 0 });
+  await reader.client.subscribeAsync('aep/stream/filter={"session":"paused"}');
+  const clock = fakeClock();
+  reader.client.stream.pause();
+  const events = buildSession(200, { session: 'paused', subject: 'x'.repeat(100_000) });
+  const headers = { 'aep-version': '0.1', 'content-type': 'application/json' };
+  for (const { json: body } of events) {
+    await (await fetch(`${collector.url}/events`, { method: 'POST', headers, body })).text();
+  }
+  await clock.advance(300_000);
+  vi.useRealTimers();
+  expect(collector.stats().behind).toBe(1);
+  reader.client.stream.resume();
+  await expect.poll(() => reader.messages.length).toBe(events.length);
 });

@@ -150,8 +150,8 @@ describe('a request to /stream', () => {
   });
 
   it('/stream waits for a reader that pauses, and then sends it every Event', async () => {
-    const clock = fakeClock();
     const { hub, peer, ask } = await start();
+    const clock = fakeClock();
     const reply = await peer.request('/stream');
     const events = buildSession(100, { subject: 'x'.repeat(10_000) });
     // Having started to read, the client doesn't discard the reply as unused.

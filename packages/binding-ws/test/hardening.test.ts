@@ -43,7 +43,7 @@ describe('peer that does not read', () => {
     let ended = false;
     raw.socket.on('close', () => (ended = true));
     const data = { text: 'x'.repeat(50_000) };
-    const build = () => buildWire({ type: 'x.demo.ping', data, ...attributes });
+    const build = () => buildWire({ type: 'x.demo.job.ping', data, ...attributes });
     let most = 0;
     for (let round = 0; round < 15; round++) {
       await server.emit(...Array.from({ length: 20 }, build));
