@@ -22,6 +22,11 @@ export class Fifo<T> {
     this.#newer.push(item);
   }
 
+  /** Puts an item back, as the oldest. */
+  unshift(item: T): void {
+    this.#older.push(item);
+  }
+
   /** Removes and returns the oldest item. */
   shift(): T | undefined {
     if (this.#older.length === 0) {

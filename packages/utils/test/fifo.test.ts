@@ -17,3 +17,10 @@ it('Fifo returns items in order while others are added', () => {
     undefined,
   ]);
 });
+
+it('an item that is put back into a Fifo comes out first', () => {
+  const queue = new Fifo<number>();
+  queue.push(2);
+  queue.unshift(1);
+  expect([queue.first, queue.last, queue.shift(), queue.shift()]).toEqual([1, 2, 1, 2]);
+});
