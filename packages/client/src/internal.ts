@@ -1,5 +1,6 @@
 export { resolveTarget } from './address.js';
 export { closedError, rejectionError } from './errors.js';
 export { Backoff } from './resume/reconnector.js';
-export { RetryPolicy, type SendFailure } from './resume/retry-policy.js';
+export { RetryPolicy, type RetryStep, type SendFailure } from './resume/retry-policy.js';
+export { Triage, type TriageStep } from './resume/triage.js';
 export { Warnings } from './warnings.js';
