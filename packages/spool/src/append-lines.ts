@@ -1,6 +1,7 @@
 import { replaceFile } from '@aepkit/utils/files';
 
 import { SpoolError, toSpoolError } from './errors.js';
+import type { Flusher } from './flusher.js';
 import {
   BLOCK_BYTES,
   diskBytes,
@@ -48,18 +49,20 @@ export interface AppendOutcome {
  * may get the same number, in which case either order is fine. They also measure free space
  * independently, so together they can exceed `maxBytes`.
  *
+ * @param flusher learns of each new file, which isn't on the disk until its next flush
  * @param label goes into the file names, so that `Spool.linesByLabel` doesn't have to read the
  * files
  */
 export async function appendLines(
   folder: Folder,
+  flusher: Flusher,
   lines: readonly SpoolLine[],
   label: string,
 ): Promise<AppendOutcome> {
   for (const { text } of lines) checkLine(text, folder.options.maxLineBytes);
 
   const { entries } = await folder.list();
-  const append = new AppendOperation(folder, entries, label);
+  const append = new AppendOperation(folder, flusher, entries, label);
   let unwritten = lines.length;
   try {
     for (const group of splitIntoGroups(lines)) {
@@ -93,14 +96,16 @@ function checkLine(text: unknown, maxLineBytes: number): void {
 class AppendOperation {
   readonly outcome = { stored: 0, dropped: 0 };
   readonly #folder: Folder;
+  readonly #flusher: Flusher;
   readonly #label: string;
   /** Stored entries that may be dropped, oldest first. */
   readonly #expendables: Entry[];
   #seq: number;
   #freeBytes: number;
 
-  constructor(folder: Folder, entries: readonly Entry[], label: string) {
+  constructor(folder: Folder, flusher: Flusher, entries: readonly Entry[], label: string) {
     this.#folder = folder;
+    this.#flusher = flusher;
     this.#label = label;
     this.#expendables = entries.filter(({ expendable }) => expendable);
     this.#seq = entries.at(-1)?.seq ?? 0;
@@ -128,10 +133,10 @@ class AppendOperation {
     });
     await this.#allocate(diskBytes(content.length));
 
-    const { fsync } = this.#folder.options;
     await writeWithReserve(this.#folder, content.length, () =>
-      replaceFile(this.#folder.pathOf(name), content, { sync: fsync }),
+      replaceFile(this.#folder.pathOf(name), content, { sync: false }),
     );
+    this.#flusher.add(name);
   }
 
   #availableBytes(expendable: boolean): number {

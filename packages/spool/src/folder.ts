@@ -2,9 +2,9 @@
 // atomically.
 import { readdirSync } from 'node:fs';
 import { chmod, open, readdir, rename, stat, unlink, utimes } from 'node:fs/promises';
-import { join } from 'node:path';
+import { dirname, join, resolve } from 'node:path';
 
-import { errorCode, isPrivate, makeFolder } from '@aepkit/utils/files';
+import { errorCode, isPrivate, makeFolder, syncFolder } from '@aepkit/utils/files';
 
 import { SpoolError } from './errors.js';
 
@@ -25,9 +25,10 @@ export interface SpoolOptions {
    */
   readonly maxLineBytes?: number;
   /**
-   * Whether an append waits for the disk, so that its lines survive a power cut.
+   * Whether an append waits for the disk, so that its lines survive a power cut. Concurrent appends
+   * share a flush.
    *
-   * @defaultValue false
+   * @defaultValue true
    */
   readonly fsync?: boolean;
 }
@@ -158,7 +159,8 @@ export class Folder {
   async prepare(): Promise<void> {
     const { path } = this.options;
     try {
-      makeFolder(path);
+      const outermost = makeFolder(path);
+      if (outermost !== undefined && this.options.fsync) await syncParents(path, outermost);
     } catch (cause) {
       throw errorCode(cause) === 'EEXIST' || errorCode(cause) === 'ENOTDIR'
         ? new SpoolError('not-a-spool', `${path} is not a folder. Choose another path`, { cause })
@@ -268,6 +270,14 @@ export class Folder {
   }
 }
 
+/** Without its entry in its parent, a new folder would vanish in a power cut, lines and all. */
+async function syncParents(path: string, outermost: string): Promise<void> {
+  for (let folder = resolve(path); folder.length >= outermost.length; folder = dirname(folder)) {
+    // We may be allowed to create a folder in a parent that we can't read.
+    await succeeds(syncFolder(dirname(folder)), 'EACCES');
+  }
+}
+
 function toEntry(match: RegExpExecArray, skips: readonly StateFile[]): Entry {
   const [name, seq, kind, lines, bytes, label = ''] = match;
   return {
@@ -315,6 +325,20 @@ export function totalOf(entries: readonly Entry[]): {
     lines: entries.reduce((sum, { lines, skipped }) => sum + Math.max(0, lines - skipped), 0),
     bytes: entries.reduce((sum, { bytes }) => sum + diskBytes(bytes), 0),
   };
+}
+
+/** Files mostly wait for Node's thread pool rather than the disk, so we handle several at once. */
+const CONCURRENCY = 16;
+
+export async function mapConcurrently<T, R>(
+  items: readonly T[],
+  run: (item: T) => Promise<R>,
+): Promise<R[]> {
+  const results: R[] = [];
+  for (let start = 0; start < items.length; start += CONCURRENCY) {
+    results.push(...(await Promise.all(items.slice(start, start + CONCURRENCY).map(run))));
+  }
+  return results;
 }
 
 /** Returns the longest prefix of `items` whose total size is within `capacity`. */

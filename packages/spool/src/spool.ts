@@ -2,9 +2,16 @@ import { checkOptionNames, groupBy, type OptionNames } from '@aepkit/utils';
 import { errorCode } from '@aepkit/utils/files';
 
 import { appendLines, type AppendOutcome, type SpoolLine } from './append-lines.js';
-import { drainLines, type DrainOptions, type DrainOutcome } from './drain-lines.js';
+import {
+  drainLines,
+  type DrainOptions,
+  type DrainOutcome,
+  filterLines,
+  peekLine,
+} from './drain-lines.js';
 import { withDrainLock } from './drain-lock.js';
 import { SpoolError, toSpoolError } from './errors.js';
+import { Flusher } from './flusher.js';
 import { Folder, type SpoolOptions, totalOf } from './folder.js';
 import { fillReserve } from './reserve.js';
 
@@ -28,6 +35,7 @@ export interface SpoolStats {
 /** A queue of lines on disk. Any number of processes can append, and one at a time can drain. */
 export class Spool {
   readonly #folder: Folder;
+  readonly #flusher: Flusher;
   #isClosed = false;
   /** Serializes this process's appends. */
   #appends: Promise<unknown> = Promise.resolve();
@@ -36,12 +44,12 @@ export class Spool {
   /** @internal */
   constructor(folder: Folder) {
     this.#folder = folder;
+    this.#flusher = new Flusher(folder);
   }
 
   /**
-   * Appends lines to the queue. Once the promise resolves, they survive a process crash and, with
-   * `fsync`, a power failure. If one append resolves before another starts, its lines are delivered
-   * first.
+   * Appends lines to the queue. Once the promise resolves, they survive a process crash and a power
+   * failure. If one append resolves before another starts, its lines are delivered first.
    *
    * When the spool is full, the oldest `expendable` lines are dropped to make room for lines that
    * aren't expendable. New lines that still don't fit are dropped and counted.
@@ -55,12 +63,27 @@ export class Spool {
   /** @internal `label` is a name for {@link Spool.linesByLabel}: letters, digits, `_` and `-`. */
   // eslint-disable-next-line @typescript-eslint/unified-signatures -- only the first is public
   append(lines: readonly SpoolLine[], label?: string): Promise<AppendOutcome>;
-  append(lines: readonly SpoolLine[], label = ''): Promise<AppendOutcome> {
+  async append(lines: readonly SpoolLine[], label = ''): Promise<AppendOutcome> {
+    const outcome = await this.write(lines, label);
+    await this.flush();
+    return outcome;
+  }
+
+  /** @internal The first half of `append`. Several writes can share one {@link Spool.flush}. */
+  write(lines: readonly SpoolLine[], label = ''): Promise<AppendOutcome> {
     // The caller may change its list while this append waits.
     const copy = lines.map((line) => ({ ...line }));
     const outcome = this.#appends.then(() => this.#guard(() => this.#append(copy, label)));
     this.#appends = outcome.catch(() => undefined);
     return outcome;
+  }
+
+  /** @internal Resolves once the finished writes are on the disk. */
+  flush(): Promise<void> {
+    const { path } = this.#folder.options;
+    return this.#flusher
+      .flush()
+      .catch((error: unknown) => Promise.reject(toSpoolError(path, error)));
   }
 
   /**
@@ -82,23 +105,34 @@ export class Spool {
       onLost,
       isStopped: () => this.#isClosed || signal?.aborted === true,
     };
-    let delivery: Promise<void> | undefined;
-    const track = (lines: readonly string[]): Promise<void> => {
-      delivery = Promise.resolve(lines).then(deliver);
-      return delivery;
-    };
     try {
-      this.#draining = this.#guard(() =>
-        withDrainLock(this.#folder, (lock) => drainLines(this.#folder, lock, track, limits)),
+      this.#draining = this.#withLock(deliver, (lock, track) =>
+        drainLines(this.#folder, lock, track, limits),
       );
       return (await this.#draining) ?? busy;
-    } catch (error) {
-      // `#guard` wraps every error in a SpoolError. If `deliver` failed, rethrow its own error.
-      await delivery;
-      throw error;
     } finally {
       this.#draining = undefined;
     }
+  }
+
+  /**
+   * Passes all lines to `select`, a file at a time, and keeps only those that it returns. Returns
+   * false if another process is draining.
+   * @internal
+   */
+  async filter(
+    select: (lines: readonly string[]) => Promise<readonly string[]>,
+    onLost: DrainOptions['onLost'],
+  ): Promise<boolean> {
+    const isDone = await this.#withLock(select, (lock, track) =>
+      filterLines(this.#folder, lock, track, onLost),
+    );
+    return isDone === true;
+  }
+
+  /** @internal Returns the line at a zero-based index, without removing it. */
+  peek(index: number): Promise<string | undefined> {
+    return this.#guard(() => peekLine(this.#folder, index));
   }
 
   /**
@@ -139,7 +173,7 @@ export class Spool {
    */
   async close(): Promise<void> {
     this.#isClosed = true;
-    await Promise.allSettled([this.#appends, this.#draining]);
+    await Promise.allSettled([this.#appends.then(() => this.flush()), this.#draining]);
   }
 
   [Symbol.asyncDispose](): Promise<void> {
@@ -148,12 +182,31 @@ export class Spool {
 
   async #append(lines: readonly SpoolLine[], label: string): Promise<AppendOutcome> {
     try {
-      return await appendLines(this.#folder, lines, label);
+      return await appendLines(this.#folder, this.#flusher, lines, label);
     } catch (error) {
       if (errorCode(error) !== 'ENOENT') throw error;
       // The folder was deleted along with anything this call had written, so start over.
       await this.#folder.prepare();
-      return appendLines(this.#folder, lines, label);
+      return appendLines(this.#folder, this.#flusher, lines, label);
+    }
+  }
+
+  /** Runs a task that calls `deliver`, or returns undefined if another process has the lock. */
+  async #withLock<Delivered, Result>(
+    deliver: (lines: readonly string[]) => Promise<Delivered>,
+    task: (lock: string, track: typeof deliver) => Promise<Result>,
+  ): Promise<Result | undefined> {
+    let delivery: Promise<Delivered> | undefined;
+    const track: typeof deliver = (lines) => {
+      delivery = Promise.resolve(lines).then(deliver);
+      return delivery;
+    };
+    try {
+      return await this.#guard(() => withDrainLock(this.#folder, (lock) => task(lock, track)));
+    } catch (error) {
+      // `#guard` wraps every error in a SpoolError. If `deliver` failed, rethrow its own error.
+      await delivery;
+      throw error;
     }
   }
 
@@ -182,7 +235,7 @@ export class Spool {
  */
 export async function openSpool(options: SpoolOptions): Promise<Spool> {
   checkOptionNames('openSpool', options, OPTIONS);
-  const { path, maxBytes = 67_108_864, maxLineBytes = 1_048_576, fsync = false } = options;
+  const { path, maxBytes = 67_108_864, maxLineBytes = 1_048_576, fsync = true } = options;
   if (path === '') throw new RangeError('path must not be empty');
   checkLimits({ maxBytes, maxLineBytes });
   const folder = new Folder({ path, maxBytes, maxLineBytes, fsync });
