@@ -22,7 +22,7 @@ import { readEvents } from '@aepkit/binding/internal/node';
 import { isCommand, type WireEvent } from '@aepkit/envelope';
 import { isSupportedVersion, SUPPORTED_VERSIONS } from '@aepkit/envelope/internal';
 import type { Optional } from '@aepkit/utils';
-import { checkOptionNames, type OptionNames } from '@aepkit/utils';
+import { checkOptionNames, defined, type OptionNames } from '@aepkit/utils';
 
 import { type BodyOwner, bodyOwner, createBudget } from './body-budget.js';
 import { parseContentType } from './content-headers.js';
@@ -54,6 +54,8 @@ const budgets = new Map<number, FairBudget>();
  * which senders retry, so expect the same `source` and `id` again. Returning an error, or a
  * `Response` that isn't OK, counts as a failure too.
  *
+ * A 400 always has `invalid-event` as its `error`, and your own code as its `code`.
+ *
  * If a body parser has already read the body, the sender gets a 500 with `body-consumed`, and the
  * error also goes to `onError`.
  *
@@ -80,7 +82,7 @@ export async function receiveEvents(
     try {
       assertAccepted(await handle(events));
     } catch (error) {
-      throw callbackFailure(error, options);
+      throw toRefusal(callbackFailure(error, options));
     }
   }
 
@@ -103,6 +105,13 @@ export async function receiveEvents(
       return errorResponse(view, refusal);
     }
   });
+}
+
+/** Only `invalid-event` tells a sender that a 400 is about its Events (AEP-0003 §3.2). */
+function toRefusal(error: RouteError): RouteError {
+  const { status, code, message, headers, members } = error;
+  if (status !== 400 || code === 'invalid-event') return error;
+  return rejection('invalid-event', message, { code, ...members, ...defined({ headers }) });
 }
 
 function getOrCreateBudget(limits: Limits): FairBudget {

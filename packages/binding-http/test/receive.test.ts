@@ -93,6 +93,17 @@ it("the callback's RouteError becomes the response, and isn't reported", async (
   expect(onError).not.toHaveBeenCalled();
 });
 
+it("a callback's own 400 is sent as invalid-event, with its code and index", async () => {
+  const error = new RouteError(400, 'unknown-order', 'no such order', { members: { index: 0 } });
+  expect(await outcomeOf(receiveEvents(request(one.json), () => Promise.reject(error)))).toEqual({
+    status: 400,
+    error: 'invalid-event',
+    code: 'unknown-order',
+    detail: 'no such order',
+    index: 0,
+  });
+});
+
 it.each([
   ['a 403', 503, new Response(null, { status: 403 }), /returned a 403.*throw new RouteError/],
   ['a RouteError', 403, new RouteError(403, 'forbidden', 'not your agent'), /^$/],
