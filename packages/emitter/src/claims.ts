@@ -1,7 +1,6 @@
 import type { WireEvent } from '@aepkit/envelope';
 import { epochOf } from '@aepkit/envelope/internal';
 
-import type { FlushOptions } from './flush.js';
 import type { OpenStarts } from './open-starts.js';
 import type { OwnedSession } from './session.js';
 import type { SessionClaims } from './transport.js';
@@ -14,7 +13,7 @@ interface ClaimsHost {
   /** Returns the epoch of a session that has ended or was released. */
   lastEpoch(name: string): number | undefined;
   /** Sends the queued Events without waiting for a batch to fill, or for a backoff. */
-  flush(options?: FlushOptions): void;
+  flush(timeoutMs?: number): void;
 }
 
 /** Decides which sessions need a claim, and knows what's open in them. */
@@ -50,7 +49,7 @@ export class Claims implements SessionClaims {
   }
 
   skipBackoff(): void {
-    this.#host.flush({ timeoutMs: 0 });
+    this.#host.flush(0);
   }
 
   owns({ event }: WireEvent): boolean {

@@ -177,6 +177,9 @@ export interface Session {
    * its result or error unchanged. A string result is reported as the agent's final message. If the
    * turn is stopped from the start, `work` isn't called, and you get the signal's reason.
    *
+   * Since an error may end the process, it's rethrown once its Event has been sent, or after a
+   * second at most.
+   *
    * @example
    * ```ts
    * await session.run('Check the backups', (run) => run.tool('verify', { day: 1 }, verify));

@@ -69,6 +69,11 @@ export class EventQueue {
     return (this.inFlight[0] ?? this.#oldestLevel().entries.first)?.order;
   }
 
+  /** Whether over half of either limit is used up. */
+  get isHalfFull(): boolean {
+    return !this.#hasRoom(this.count - this.#claims.count, this.bytes - this.#claims.bytes);
+  }
+
   /**
    * Adds an Event, and returns any that were dropped to make room. If it can't fit, returns
    * `undefined` and changes nothing.
@@ -120,6 +125,16 @@ export class EventQueue {
     this.inFlight = this.inFlight.filter((_, index) => !isSettled(index));
     for (const entry of settled) this.#subtract(entry);
     return settled;
+  }
+
+  /** Returns the Events in flight to the queue, so that the next batch can be a different one. */
+  putBack(): void {
+    for (const entry of this.inFlight.toReversed()) {
+      const level = this.#levels[priorityOf(entry.wire)];
+      level.entries.unshift(entry);
+      level.bytes += entry.bytes;
+    }
+    this.inFlight = [];
   }
 
   /** Removes and returns all Events. */

@@ -1,18 +1,32 @@
 import { ignoreErrors } from '@aepkit/utils';
 
-import { exitReports } from './warnings.js';
+/** What an emitter with undelivered Events does when the process ends. */
+export interface ExitHandler {
+  /** The program has nothing left to do, but the process can still be kept alive. */
+  beforeExit(): void;
+  exit(): void;
+}
 
-let isWatching = false;
+interface NodeGlobals {
+  readonly process: { on(name: keyof ExitHandler, listener: () => void): unknown };
+}
 
-/**
- * Reports the Events that are still in memory when the process exits. Transports call it, because
- * the root entry stays clear of Node's globals.
- */
-export function watchExit(): void {
-  if (isWatching) return;
-  isWatching = true;
+const handlers = new Set<ExitHandler>();
+let isListening = false;
+
+export function watchExit(handler: ExitHandler): void {
+  handlers.add(handler);
+  if (isListening) return;
+  isListening = true;
   // Browsers have no `process`, and an edge runtime's stub may throw.
-  ignoreErrors(() =>
-    globalThis.process.once('exit', () => exitReports.forEach((report) => report())),
-  );
+  ignoreErrors(() => {
+    const { process: runtime } = globalThis as unknown as NodeGlobals;
+    for (const name of ['beforeExit', 'exit'] as const) {
+      runtime.on(name, () => handlers.forEach((each) => each[name]()));
+    }
+  });
+}
+
+export function unwatchExit(handler: ExitHandler): void {
+  handlers.delete(handler);
 }

@@ -2,9 +2,11 @@ import type { TransportIssue } from './transport.js';
 
 export interface FlushOptions {
   /**
-   * How long to wait in milliseconds, or `Infinity`.
+   * How long to wait in milliseconds, or `Infinity`. It's final: the Events that are left won't
+   * delay the process's exit.
    *
-   * @defaultValue 5_000
+   * @defaultValue 5_000 for `flush`. `close` waits until 5 seconds pass without progress, or the
+   * endpoint refuses the token
    */
   readonly timeoutMs?: number | undefined;
 }

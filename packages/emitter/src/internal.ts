@@ -1,1 +1,2 @@
 export { SHARED_OPTIONS } from './options.js';
+export { isDenial } from './transport.js';

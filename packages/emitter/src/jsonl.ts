@@ -11,7 +11,6 @@ import { trustMethod } from '@aepkit/envelope/internal';
 import { checkOptionsObject } from '@aepkit/utils';
 
 import { TransportError } from './errors.js';
-import { watchExit } from './exit.js';
 import type { Transport } from './transport.js';
 
 /**
@@ -38,7 +37,6 @@ export type JsonlTransportOptions =
  */
 export function jsonlTransport(options: JsonlTransportOptions): Transport {
   checkOptionsObject(options, '{ path }');
-  watchExit();
   return trustMethod(createTransport(options), 'send');
 }
 

@@ -10,6 +10,16 @@ import { type AgentKey, agentKeyFile, createProof, PROOF_PATH } from './agent-ke
 const MAX_KEY_BYTES = 4096;
 const PROOF_TIMEOUT_MS = 5000;
 
+/** The key file that last led to a monitor. An app may create an emitter for each request. */
+let provenKeyFile: string | undefined;
+
+const findKeyFile = (): string => agentKeyFile(resolveHookFolder(process.env.AEP_DATA));
+
+/** Whether this process has ever reached the monitor. */
+export function hasFoundLocalMonitor(): boolean {
+  return provenKeyFile !== undefined && provenKeyFile === findKeyFile();
+}
+
 /** Errors from here are shown to users, so they must not contain secrets. */
 export async function discoverLocalMonitor(): Promise<AgentKey> {
   const { AEP_URL: url = '' } = process.env;
@@ -24,13 +34,13 @@ export async function discoverLocalMonitor(): Promise<AgentKey> {
       'no monitor is running for this user. Start it: aep. If it has its own data folder, set AEP_DATA for this program. For another endpoint, set AEP_URL and AEP_TOKEN',
     );
   }
+  provenKeyFile = findKeyFile();
   return key;
 }
 
 /** Returns undefined if no monitor has left a key. */
 async function readKey(): Promise<AgentKey | undefined> {
-  const file = agentKeyFile(resolveHookFolder(process.env.AEP_DATA));
-  const text = await readPrivateFile(file, MAX_KEY_BYTES).catch((error: unknown) => {
+  const text = await readPrivateFile(findKeyFile(), MAX_KEY_BYTES).catch((error: unknown) => {
     if (errorCode(error) === 'ENOENT') return '';
     throw error;
   });

@@ -11,7 +11,7 @@ import {
 } from '@aepkit/utils';
 
 import { createEmitter, type Emitter } from './emitter.js';
-import { discoverLocalMonitor } from './local-monitor.js';
+import { discoverLocalMonitor, hasFoundLocalMonitor } from './local-monitor.js';
 import { createPreview } from './local-preview.js';
 import type { EmitterOptions } from './options.js';
 import { SHARED_OPTIONS } from './options.js';
@@ -83,6 +83,7 @@ export function createLocalEmitter(options: LocalEmitterOptions): Emitter {
       ...defined({ unref, lazy }),
     }),
     steerable: true,
+    isOptional: () => configuredAddress(url, token) === undefined && !hasFoundLocalMonitor(),
     // Only send unredacted text to a monitor that proves the agent key, never to a configured
     // URL.
     preview: (request) =>

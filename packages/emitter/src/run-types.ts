@@ -165,6 +165,8 @@ export interface Run {
   /**
    * Waits while the session is paused. Rejects with `signal.reason` if the turn has been stopped,
    * and with an `AbortError` if it has ended.
+   *
+   * It also waits while the emitter's queue is over half full, for at most a second in each turn.
    */
   checkpoint(): Promise<void>;
   /**
@@ -192,6 +194,8 @@ export interface Run {
   fail(error: unknown): void;
   /** Ends the turn as cancelled. */
   cancel(): void;
+  /** @internal Waits briefly for its Events to be sent, before an error may end the process. */
+  deliver(): Promise<void>;
 }
 
 /**

@@ -67,7 +67,6 @@ describe('over HTTP', () => {
     { status: 404 },
     { status: 426 },
     { status: 302 },
-    { status: 400 },
   ])(
     'what concerns no Event is tried again with the same text, and loses none: %o [B-030]',
     async (answer) => {

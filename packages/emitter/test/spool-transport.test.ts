@@ -1,4 +1,5 @@
 import { readdirSync, truncateSync } from 'node:fs';
+import { type FileHandle, open } from 'node:fs/promises';
 
 import { type AepEvent, type WireEvent, wireEvent } from '@aepkit/envelope';
 import { openSpool } from '@aepkit/spool';
@@ -53,6 +54,17 @@ describe('spoolTransport', () => {
     expect(await drained(transport)).toBe(true);
     await send(wire(60));
     expect(seqs(inner.events)).toEqual(Array.from({ length: 61 }, (_, seq) => seq));
+    await transport.close();
+  });
+
+  it('a spooled batch is on the disk before send resolves, with one flush of the folder', async () => {
+    await using dir = await tempDir();
+    const { inner, transport, send } = await spooled(dir.path);
+    await using file = await open(import.meta.filename);
+    using sync = vi.spyOn(Object.getPrototypeOf(file) as FileHandle, 'sync');
+    inner.fail(true);
+    await send(wire(0), wire(1, { severity: 'error' }), wire(2));
+    expect(sync.mock.settledResults.filter(({ type }) => type === 'fulfilled')).toHaveLength(3 + 1);
     await transport.close();
   });
 
@@ -286,7 +298,7 @@ describe('spoolTransport', () => {
     expect(await drained(transport)).toBe(true);
     await transport.close();
     expect(seqs(inner.events)).toEqual(isCutOff ? [2] : [0, 1, 2]);
-    const error = { code: 'spool-damaged', message: expect.stringContaining('fsync: true') };
+    const error = { code: 'spool-damaged' };
     expect(onRejected.mock.calls).toMatchObject(isCutOff ? [[2, error]] : []);
   });
 

@@ -1,0 +1,171 @@
+import { fakeClock } from '@aepkit/testkit/fake-clock';
+import { delay, systemTimers } from '@aepkit/utils';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
+
+import { type EmitterOptions, type Run, type Transport, TransportError } from '../src/index.js';
+import { collect } from './support.js';
+
+const failure = (code: string) => new TransportError(code, { retryable: true, code });
+
+/** An emitter whose endpoint answers after `answerMs`, with `endpoint.error` if that's set. */
+async function setUp(answerMs: number, options: Partial<EmitterOptions> = {}, isOptional = false) {
+  const clock = fakeClock();
+  const endpoint = { types: [] as string[], error: undefined as Error | undefined };
+  const transport: Transport = {
+    async send(batch, { signal }) {
+      if (!(await delay(systemTimers, answerMs, signal))) throw failure('aborted');
+      if (endpoint.error !== undefined) throw endpoint.error;
+      endpoint.types.push(...batch.map(({ event }) => event.type));
+    },
+    isOptional: () => isOptional,
+  };
+  const { emitter } = collect({ transport, onLoss() {}, maxBatchEvents: 10, ...options });
+  onTestFinished(() => void emitter.close({ timeoutMs: 0 }));
+  const session = await emitter.session();
+
+  /** Advances the fake clock until the promise settles, and returns how far. */
+  async function timeOf(promise: Promise<unknown>): Promise<number> {
+    const start = clock.now();
+    let end: number | undefined;
+    void Promise.allSettled([promise]).then(() => (end = clock.now()));
+    // Calls that only yield to the event loop take no time.
+    for (let emitted = -1; end === undefined;) {
+      const isBusy = emitted !== emitter.stats().emitted;
+      emitted = emitter.stats().emitted;
+      await clock.advance(isBusy ? 0 : 10);
+    }
+    return end - start;
+  }
+  const emit = (count: number): void => {
+    for (let i = 0; i < count; i += 1) session.emit('progress.status');
+  };
+  return { clock, emitter, session, endpoint, timeOf, emit };
+}
+
+const calls = (count: number) => async (run: Run) => {
+  for (let i = 0; i < count; i += 1) await run.tool('lookup', {}, () => i);
+};
+const crash = () => Promise.reject(new Error('no'));
+const SMALL = { maxQueuedEvents: 40 };
+
+describe('a burst', () => {
+  it('calls that need no I/O lose nothing while the endpoint keeps up', async () => {
+    const { emitter, session, endpoint, timeOf } = await setUp(10, SMALL);
+    await timeOf(session.run('go', calls(200)).then(() => emitter.close()));
+    expect(endpoint.types).toHaveLength(402);
+  });
+
+  it('turns that need no I/O lose nothing while the endpoint keeps up', async () => {
+    const { emitter, session, endpoint, timeOf } = await setUp(10, SMALL);
+    const turns = async () => {
+      for (let i = 0; i < 100; i += 1) await session.run('go', () => i);
+      await emitter.close();
+    };
+    await timeOf(turns());
+    expect(endpoint.types).toHaveLength(200);
+  });
+
+  it('only the size of the queue limits a synchronous burst', async () => {
+    const { emitter, emit } = await setUp(10);
+    emit(12_000);
+    expect(emitter.stats()).toMatchObject({ queued: 12_000 });
+  });
+
+  it('in a lasting overload, a turn waits a second in all, and losses are counted [B-184]', async () => {
+    const { emitter, session, timeOf } = await setUp(300, SMALL);
+    expect(await timeOf(session.run('go', calls(200)))).toBe(1000);
+    expect(emitter.stats().lost['queue-full']).toBeGreaterThan(0);
+  });
+
+  it('in an outage, only the first turn waits, until the endpoint is back', async () => {
+    const { emitter, session, endpoint, timeOf } = await setUp(10, SMALL);
+    endpoint.error = failure('network');
+    expect(await timeOf(session.run('go', calls(30)))).toBe(1000);
+    expect(await timeOf(session.run('go', calls(30)))).toBe(0);
+    endpoint.error = undefined;
+    await timeOf(emitter.flush());
+    const { lost } = emitter.stats();
+    await timeOf(session.run('go', calls(100)));
+    expect(emitter.stats().lost).toEqual(lost);
+  });
+
+  it('a turn that is stopped while it waits starts no more calls', async () => {
+    const { session, emit, timeOf } = await setUp(300, SMALL);
+    const [stop, execute] = [new AbortController(), vi.fn()];
+    emit(30);
+    const turn = session.run({ signal: stop.signal }, (run) => run.tool('lookup', {}, execute));
+    stop.abort();
+    await timeOf(turn);
+    expect(execute).not.toHaveBeenCalled();
+  });
+});
+
+describe('a turn that fails', () => {
+  it('an error is rethrown once run.failed has arrived, also after a brief outage', async () => {
+    const { session, endpoint, timeOf } = await setUp(10);
+    endpoint.error = failure('network');
+    setTimeout(() => (endpoint.error = undefined), 50);
+    const seen = session.run('go', crash).catch(() => endpoint.types.at(-1));
+    await timeOf(seen);
+    expect(await seen).toBe('run.failed');
+  });
+
+  it('an endpoint that hangs holds up one error for a second, and no more after it', async () => {
+    const { session, timeOf } = await setUp(Infinity);
+    expect(await timeOf(session.run('go', crash))).toBe(1000);
+    expect(await timeOf(session.run('go', crash))).toBe(0);
+  });
+
+  it.each([
+    ['unauthorized', false],
+    ['network', true],
+  ])('after %s (optional endpoint: %s), an error waits for no retry', async (code, isOptional) => {
+    const { session, endpoint, timeOf } = await setUp(10, {}, isOptional);
+    endpoint.error = failure(code);
+    expect(await timeOf(session.run('go', crash))).toBe(10);
+  });
+});
+
+describe('close', () => {
+  it('close waits for as long as the endpoint keeps accepting Events', async () => {
+    const { emitter, emit, timeOf } = await setUp(3000);
+    emit(40);
+    await timeOf(emitter.close());
+    expect(await emitter.close()).toMatchObject({ done: true, lost: 0 });
+  });
+
+  it('close gives up five seconds after the last progress', async () => {
+    const { emitter, emit, endpoint, timeOf } = await setUp(100);
+    emit(40);
+    setTimeout(() => (endpoint.error = failure('network')), 150);
+    expect(await timeOf(emitter.close())).toBe(5100);
+    expect(await emitter.close()).toMatchObject({ done: false, lost: 30 });
+  });
+
+  it('a given timeout is final, even for a close that is already waiting', async () => {
+    const { emitter, emit, timeOf } = await setUp(300);
+    emit(400);
+    const first = emitter.close();
+    const second = emitter.close({ timeoutMs: 1000 });
+    expect(await timeOf(Promise.all([first, second]))).toBe(1000);
+    expect(await first).toEqual(await second);
+    expect(await first).toMatchObject({ lost: 370 });
+  });
+
+  it.each(['unauthorized', 'forbidden'])('close gives up at once after %s', async (code) => {
+    const { emitter, emit, endpoint, timeOf } = await setUp(10);
+    endpoint.error = failure(code);
+    emit(1);
+    expect(await timeOf(emitter.close())).toBe(10);
+  });
+
+  it('close delivers if the token has become valid since it was last refused', async () => {
+    const { clock, emitter, emit, endpoint, timeOf } = await setUp(10);
+    endpoint.error = failure('unauthorized');
+    emit(1);
+    await clock.advance(20);
+    endpoint.error = undefined;
+    await timeOf(emitter.close());
+    expect(endpoint.types).toHaveLength(1);
+  });
+});
