@@ -29,7 +29,7 @@ async function serve() {
 }
 
 /** Runs a program that makes one call, followed by `ending`. */
-function runProgram(env: Record<string, string>, ending = '') {
+function runProgram(env: Record<string, string>, ending = '', model = '{ doGenerate }') {
   const input = `
     import { observe } from '@aepkit/ai-sdk';
     import { generateText } from 'ai';
@@ -37,7 +37,7 @@ function runProgram(env: Record<string, string>, ending = '') {
     const usage = { inputTokens: {}, outputTokens: {} };
     const doGenerate = { content: [], warnings: [], usage, finishReason: { unified: 'stop' } };
     const observed = observe({ agent: 'job' });
-    await generateText({ model: new MockLanguageModelV4({ doGenerate }), prompt: 'Hi', ...observed });
+    await generateText({ model: new MockLanguageModelV4(${model}), prompt: 'Hi', ...observed });
     ${ending}`;
   const options = { args: ['--input-type=module'], cwd: import.meta.dirname, input };
   return launch(process.execPath, { ...options, env: { AEP_TOKEN: token, ...env } }).exit;
@@ -70,6 +70,13 @@ it('a program that flushes before it exits delivers everything, and prints nothi
   const { url, types } = await serve();
   const exit = await runProgram({ AEP_URL: url }, 'await observed.flush(); process.exit();');
   expect([exit.code, exit.stderr, types.at(-1)]).toEqual([0, '', 'session.ended']);
+});
+
+it("a model's uncaught error ends the program only after run.failed has arrived", async () => {
+  const { url, types } = await serve();
+  const model = "{ doGenerate() { throw new Error('no'); } }";
+  expect(await runProgram({ AEP_URL: url }, '', model)).toMatchObject({ code: 1 });
+  await expect.poll(() => types).toContain('run.failed');
 });
 
 it.each([
