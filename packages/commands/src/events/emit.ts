@@ -12,7 +12,7 @@ import {
 } from '@aepkit/envelope';
 import { isAgentScoped, isForeignEmitter } from '@aepkit/envelope/internal';
 import { checkEmission, hasContent } from '@aepkit/taxonomy';
-import { defined } from '@aepkit/utils';
+import { defined, formatCount } from '@aepkit/utils';
 import { Command, Option } from '@commander-js/extra-typings';
 
 import {
@@ -27,8 +27,9 @@ import {
 } from '../command.js';
 import type { Context } from '../context.js';
 import { Destination } from './destination.js';
-import { EventLines } from './event-lines.js';
+import { type EventLine, EventLines } from './event-lines.js';
 import { eventIssues, issueText, unknownMembers } from './event-text.js';
+import { Termination } from './termination.js';
 import { EVENTS_URL_HELP, WEIDA_KEY_FLAG } from './weida-endpoint.js';
 
 /** A command comes from `aep` itself, has no position, and doesn't travel over weida. */
@@ -116,13 +117,20 @@ async function emitFile(context: Context, file: string, flags: EmitFlags): Promi
   // how it ended.
   if (file === '-' && !context.stdin.isTTY) context.host.once('SIGINT', () => undefined);
   const input = new EventLines(context, file, flags);
+  const termination = file === '-' && flags.dryRun !== true ? new Termination(context) : undefined;
   try {
-    await (flags.dryRun === true ? printLines(context, input) : sendLines(context, input, flags));
+    if (flags.dryRun === true) await printLines(context, input);
+    else await sendLines(context, input, flags, termination);
   } finally {
+    termination?.dispose();
     // After an error, an open pipe would keep this process running.
     context.stdin.destroy();
   }
   input.summarize();
+  if (termination?.wasCutShort === true) {
+    context.say('aep: stopped by SIGTERM before the end of the input');
+    context.exitCode = EXIT.failure;
+  }
   if (input.skipped > 0) context.exitCode = EXIT.failure;
 }
 
@@ -132,10 +140,22 @@ async function printLines(context: Context, input: EventLines): Promise<void> {
   }
 }
 
-function sendLines(context: Context, input: EventLines, flags: EmitFlags): Promise<void> {
+function sendLines(
+  context: Context,
+  input: EventLines,
+  flags: EmitFlags,
+  termination: Termination | undefined,
+): Promise<void> {
   return withDestination(context, flags, async (destination) => {
-    for await (const lines of input.batches()) {
-      await destination.send(lines, (line, reason) => input.skip(line, reason));
+    const skip = (line: EventLine, reason: string): void => input.skip(line, reason);
+    let undelivered = 0;
+    for await (const lines of input.batches(termination?.input)) {
+      undelivered += await destination.send(lines, skip, termination?.signal);
+    }
+    if (undelivered > 0) {
+      throw new CliError(
+        `stopped by SIGTERM, with ${formatCount(undelivered, 'Event')} not delivered`,
+      );
     }
   });
 }
@@ -144,7 +164,7 @@ function sendLines(context: Context, input: EventLines, flags: EmitFlags): Promi
 async function withDestination(
   context: Context,
   flags: EmitFlags,
-  send: (destination: Destination) => Promise<void>,
+  send: (destination: Destination) => Promise<unknown>,
 ): Promise<void> {
   const destination = await Destination.find(context, flags);
   try {

@@ -1,3 +1,5 @@
+import type { Readable } from 'node:stream';
+
 import { isCommand } from '@aepkit/envelope';
 import { formatCount } from '@aepkit/utils';
 
@@ -34,9 +36,9 @@ export class EventLines {
   }
 
   /** Yields Events as soon as their lines are complete. */
-  batches(): AsyncGenerator<EventLine[]> {
+  batches(stdin: Readable = this.#context.stdin): AsyncGenerator<EventLine[]> {
     const measure = ({ json }: EventLine): number => Math.max(MIN_LINE_CHARS, json.length);
-    return inBatches(this.#read(), BATCH_CHARS, measure);
+    return inBatches(this.#read(stdin), BATCH_CHARS, measure);
   }
 
   /** Reports a skipped line, or throws in strict mode. */
@@ -54,8 +56,8 @@ export class EventLines {
     if (this.skipped > 0) this.#context.say(`${formatCount(this.skipped, 'line')} skipped`);
   }
 
-  async *#read(): AsyncGenerator<EventLine> {
-    for await (const line of readLines([this.#file], { stdin: this.#context.stdin })) {
+  async *#read(stdin: Readable): AsyncGenerator<EventLine> {
+    for await (const line of readLines([this.#file], { stdin })) {
       if (line.type === 'invalid') this.skip(line, issueText({ ...line, message: line.detail }));
       if (line.type === 'skipped') this.skipped += line.count;
       if (line.type !== 'event') continue;
