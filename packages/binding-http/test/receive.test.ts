@@ -100,6 +100,7 @@ it("a callback's own 400 is sent as invalid-event, with its code and index", asy
     error: 'invalid-event',
     code: 'unknown-order',
     detail: 'no such order',
+    line: 1,
     index: 0,
   });
 });

@@ -44,3 +44,15 @@ it("Events that have missed a flush's own timeout don't delay the exit, but late
   expect(await attemptsOf(1, 'network', body)).toEqual(['failed', 'lost']);
   expect((await attemptsOf(1, 'network', body + TURN)).at(-1)).toBe('run.finished');
 });
+
+it('a local emitter without a monitor retries neither for an error nor at exit', async () => {
+  const input = `
+    import { createLocalEmitter } from '@aepkit/emitter/local';
+    let attempts = 0;
+    const options = { unref: true, minBackoffMs: 60_000, onError: () => (attempts += 1) };
+    const session = await createLocalEmitter({ agent: 'a', ...options }).session();
+    await session.run('go', () => Promise.reject(new Error('no'))).catch(() => {});
+    process.on('exit', () => console.log(attempts));`;
+  const options = { args: ['--input-type=module'], cwd: import.meta.dirname, input };
+  expect((await launch(process.execPath, options).exit).stdout).toBe('2\n');
+});
