@@ -213,7 +213,7 @@ describe('a slow consumer', () => {
     for (const wire of session.slice(4)) await peer.emit(wire);
     const data = { text: 'x'.repeat(20_000) };
     await peer.emit(
-      buildWire({ type: 'x.demo.job.ping', session: undefined, seq: undefined, data }),
+      buildWire({ type: 'agent.idle', session: undefined, seq: undefined, data }),
     );
     const said = peer.heard();
     expect(said).toEqual([
