@@ -8,9 +8,11 @@ import {
   type Subscribed,
 } from '@aepkit/binding';
 import type { Position, WireEvent } from '@aepkit/envelope';
-import { backgroundTimers, Wakeup, within } from '@aepkit/utils';
+import { after, backgroundTimers, Wakeup, within } from '@aepkit/utils';
 
 const HIGH_WATER_BYTES = 65_536;
+/** How long a stream that we've cut short waits for its client to read the rest. */
+const CLOSE_GRACE_MS = 30_000;
 
 function encodeNotice(
   name: 'withheld' | 'exhausted' | 'cursor' | 'ping' | 'closing',
@@ -33,6 +35,8 @@ export class StreamSink implements Sink, AsyncIterable<Uint8Array> {
   readonly #pingIntervalMs: number;
   readonly #written = new Wakeup();
   readonly #drained = new Wakeup();
+  readonly #timeout = new AbortController();
+  #cancelTimeout: (() => void) | undefined;
   #chunks: Uint8Array[] = [];
   /** Size of `#chunks`, and of the chunk that weida is writing. */
   #bytes = 0;
@@ -41,6 +45,11 @@ export class StreamSink implements Sink, AsyncIterable<Uint8Array> {
 
   constructor(pingIntervalMs: number) {
     this.#pingIntervalMs = pingIntervalMs;
+  }
+
+  /** Aborts if a closed stream isn't read in time. An open one waits for its client. */
+  get timeout(): AbortSignal {
+    return this.#timeout.signal;
   }
 
   /**
@@ -79,6 +88,10 @@ export class StreamSink implements Sink, AsyncIterable<Uint8Array> {
   }
 
   close(reason: CloseReason): void {
+    if (this.#isClosed) return;
+    if (reason !== 'replay-complete') {
+      this.#cancelTimeout = after(backgroundTimers, CLOSE_GRACE_MS, () => this.#timeout.abort());
+    }
     this.#push(encodeNotice('closing', reason));
     this.#isClosed = true;
     this.#drained.wake();
@@ -115,6 +128,7 @@ export class StreamSink implements Sink, AsyncIterable<Uint8Array> {
 
   #end(): void {
     this.#isClosed = true;
+    this.#cancelTimeout?.();
     this.#chunks = [];
     this.#written.wake();
     this.#drained.wake();

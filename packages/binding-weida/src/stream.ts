@@ -33,7 +33,7 @@ export function createStreamHandler(
       throw error;
     }
     request.replyHeader.contentType = 'application/x-ndjson';
-    request.replyWaits = true;
+    request.replyTimeout = sink.timeout;
     return sink;
   };
 }

@@ -149,6 +149,19 @@ describe('a request to /stream', () => {
     expect(await ask('/stream', { live: false })).toEqual(['closing', 'replay-complete']);
   });
 
+  it('/stream closes a reader whose queue overflows, and frees its place a little later', async () => {
+    const { hub, peer, ask } = await start({ maxConnections: 1 });
+    const clock = fakeClock();
+    void (await peer.request('/stream'))[Symbol.asyncIterator]().next();
+    const idle = { type: 'agent.idle', session: undefined, seq: undefined };
+    for (let i = 0; i < 100; i++)
+      await ask('/events', line({ ...idle, subject: 'x'.repeat(10_000) }));
+    expect(hub.stats()).toMatchObject({ connections: 0, queuedBytes: 0 });
+    expect(await ask('/stream', { live: false })).toMatchObject({ error: 'limit-exceeded' });
+    await clock.advance(30_000);
+    expect(await ask('/stream', { live: false })).toEqual(['closing', 'replay-complete']);
+  });
+
   it('/stream waits for a reader that pauses, and then sends it every Event', async () => {
     const { hub, peer, ask } = await start();
     const clock = fakeClock();

@@ -8,6 +8,8 @@ type Timeout = 'idle-timeout' | 'message-timeout';
 interface LivenessHost {
   readonly wire: Pick<Wire, 'buffered' | 'ping' | 'unfinished'>;
   readonly options: ResolvedBindingOptions;
+  /** A peer that only reads claims no session, so nobody waits for it to be found dead. */
+  readonly isConsumer: boolean;
   /** Whether we've paused reading from the connection. */
   paused(): boolean;
   /** Sends an AEP `ping` frame. `t` is `performance.now()`, rounded. */
@@ -94,7 +96,9 @@ export class Liveness {
   }
 
   #check(): void {
-    if (this.#isPausedByUs()) this.#silentSince = performance.now();
+    // A consumer may pause. It gets no pings meanwhile, and TCP gives up on it if it has died.
+    const isPausedReader = this.#host.isConsumer && this.#isFull() && !this.#host.paused();
+    if (isPausedReader || this.#isPausedByUs()) this.#silentSince = performance.now();
 
     const timeout = this.#expiredTimeout();
     if (timeout !== undefined && this.#failedLastCheck) {
@@ -135,10 +139,13 @@ export class Liveness {
   }
 
   #ping(): void {
-    const { wire, options } = this.#host;
     // A ping queued behind a full buffer would arrive too late to be useful.
-    if (wire.buffered >= options.highWaterMarkBytes) return;
+    if (this.#isFull()) return;
     this.#host.ping(Math.round(performance.now()));
-    wire.ping();
+    this.#host.wire.ping();
+  }
+
+  #isFull(): boolean {
+    return this.#host.wire.buffered >= this.#host.options.highWaterMarkBytes;
   }
 }

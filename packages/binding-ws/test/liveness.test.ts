@@ -1,7 +1,7 @@
 import { buildWire } from '@aepkit/testkit';
 import { describe, expect, it, vi } from 'vitest';
 
-import { CONSUMER, EMITTER, machine, opened, settle } from './server-support.js';
+import { BOTH, CONSUMER, EMITTER, machine, opened, settle } from './server-support.js';
 
 describe('liveness', () => {
   it('server pings every 30 s, with a frame and by protocol [B-064]', async () => {
@@ -75,7 +75,7 @@ describe('liveness', () => {
   });
 
   it('server keeps a peer that reads steadily, although its buffer is too full for pings', async () => {
-    const peer = await opened({ hello: CONSUMER });
+    const peer = await opened({ hello: BOTH });
     await peer.say({ type: 'subscribe', id: 's' });
     peer.wire.stuck = true;
     for (let minute = 0; minute < 3; minute++) {
@@ -87,6 +87,16 @@ describe('liveness', () => {
       await settle();
     }
     expect([peer.wire.pings, peer.wire.closed]).toEqual([0, undefined]);
+  });
+
+  it('server waits for a consumer that pauses with a full buffer, and times it from its return', async () => {
+    const peer = await opened({ hello: CONSUMER });
+    peer.wire.buffered = 70_000;
+    await peer.clock.advance(600_000);
+    expect(peer.wire.closed).toBeUndefined();
+    peer.wire.buffered = 0;
+    await peer.clock.advance(90_001);
+    expect(peer.wire.closed?.reason).toBe('idle-timeout');
   });
 
   it('server closes a peer that neither reads nor writes', async () => {

@@ -94,7 +94,7 @@ export class SharedBatch implements DeliveryBatch {
   #bytes: number | undefined;
   #isReady = false;
   #latest: readonly SourcePosition[] | undefined;
-  #essential: SharedBatch | undefined;
+  #unskippable: SharedBatch | undefined;
   #encoded: Map<Encoder, Uint8Array> | undefined;
 
   constructor(deliveries: readonly SharedDelivery[]) {
@@ -121,12 +121,12 @@ export class SharedBatch implements DeliveryBatch {
   }
 
   /** The subset that has to stay in a queue, since no catch-up would bring it. */
-  get essential(): SharedBatch {
-    if (this.#essential === undefined) {
+  get unskippable(): SharedBatch {
+    if (this.#unskippable === undefined) {
       const part = this.deliveries.filter(({ isSkippable }) => !isSkippable);
-      this.#essential = part.length === this.deliveries.length ? this : new SharedBatch(part);
+      this.#unskippable = part.length === this.deliveries.length ? this : new SharedBatch(part);
     }
-    return this.#essential;
+    return this.#unskippable;
   }
 
   encoded(encoder: Encoder): Uint8Array {

@@ -3,7 +3,7 @@ import { Fifo } from '@aepkit/utils';
 import { SharedBatch } from './delivery.js';
 import type { LogOffset } from './event-log.js';
 import type { LiveBatch, LiveSubscription } from './fanout.js';
-import type { SkippedEvents } from './replay/skipped-events.js';
+import type { Backlog } from './replay/backlog.js';
 
 /** A cursor that waits behind the Events it covers. */
 export interface QueuedCursor {
@@ -20,7 +20,7 @@ export class LiveSegment {
   /** `undefined` for the last segment, to which live Events are added. */
   to: LogOffset | undefined;
   /** Set while it skips the Events that a catch-up will read from the log, starting at `from`. */
-  skipped: SkippedEvents | undefined;
+  skipped: Backlog | undefined;
   readonly #entries = new Fifo<Entry>();
   /** Includes the per-Event overhead. */
   bytes = 0;
@@ -42,7 +42,7 @@ export class LiveSegment {
 
   push(queued: LiveBatch): void {
     this.skipped?.add(queued.batch);
-    const entry = this.skipped === undefined ? queued : withBatch(queued, queued.batch.essential);
+    const entry = this.skipped === undefined ? queued : withBatch(queued, queued.batch.unskippable);
     if (entry === undefined) return;
     this.#entries.push(entry);
     this.bytes += entry.batch.bytes;
@@ -81,7 +81,7 @@ export class LiveSegment {
   }
 
   /** Leaves the Events that the log has to a catch-up, and keeps doing so until that starts. */
-  skipStored(skipped: SkippedEvents): void {
+  skipStored(skipped: Backlog): void {
     const batches = this.#takeAll().filter((entry): entry is LiveBatch => !isQueuedCursor(entry));
     // What came before the first batch has been sent, or is part of an earlier catch-up.
     this.from = Math.max(this.from, batches[0]?.after ?? 0);

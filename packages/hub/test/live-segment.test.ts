@@ -5,7 +5,7 @@ import { describe, expect, it } from 'vitest';
 import { SharedBatch, SharedDelivery } from '../src/delivery.js';
 import type { LiveBatch, LiveSubscription, QueuedBatch } from '../src/fanout.js';
 import { LiveSegment } from '../src/live-segment.js';
-import { SkippedEvents } from '../src/replay/skipped-events.js';
+import { Backlog } from '../src/replay/backlog.js';
 
 const [a, b] = [{ id: 'a' }, { id: 'b' }] as unknown as [LiveSubscription, LiveSubscription];
 
@@ -51,7 +51,7 @@ describe('a live segment', () => {
     segment.push(queued(one, false, 7));
     segment.push(queued(two));
     segment.push(queued(three, false));
-    segment.skipStored(new SkippedEvents(undefined, 'c1'));
+    segment.skipStored(new Backlog(undefined, 'c1'));
     expect(segment.from).toBe(7);
     expect(segment.bytes).toBe(queued([...one, ...three], false).batch.bytes);
     expect(idsOf(segment.take(Infinity))).toEqual(ids([...one, ...three]));
@@ -79,7 +79,7 @@ describe('a live segment', () => {
     const segments = [new LiveSegment(0), new LiveSegment(0)];
     for (const segment of segments) {
       segment.push({ ...queued([]), batch });
-      segment.skipStored(new SkippedEvents(undefined, 'c1'));
+      segment.skipStored(new Backlog(undefined, 'c1'));
     }
     const [first, second] = segments.map((segment) => segment.take(1)[0]!.batch);
     expect(first).toBe(second);

@@ -215,8 +215,7 @@ describe('a replay that ends', () => {
     await settle();
     await endpoint.publish(...buildSession(6, { session: 'x', first: 4 }));
     sink.drain(Infinity);
-    await settle();
-    expect(sink.closing?.reason).toBe('replay-evicted');
+    await expect.poll(() => sink.closing?.reason).toBe('replay-evicted');
     const seqs = sink.seqs as number[];
     expect(seqs).toEqual(seqs.map((_, i) => i));
     const again = await replay(endpoint, { from: sink.closing!.delivered });

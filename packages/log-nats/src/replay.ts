@@ -32,9 +32,12 @@ export async function* replay(
     const chunks = withLogErrors(view.buffer.replay(from, bufferEnd, hint));
     yield* markMissingEnds(chunks, from.positions, findPeak);
   } else if (bufferEnd !== undefined && view.isComplete && stream.first === 1) {
-    yield* withLogErrors(view.buffer.replay(from, bufferEnd, hint));
-    // The buffer passes over what a session has lost before its turn.
-    if (view.buffer.stats().evicted > 0) throw evictedError();
+    for (const chunk of withLogErrors(view.buffer.replay(from, bufferEnd, hint))) {
+      // The buffer passes over what a session has lost before its turn, which the stream still has.
+      if (!view.isComplete) break;
+      yield chunk;
+    }
+    if (!view.isComplete) throw evictedError();
   } else {
     yield* readStream(reader, { offset: 0, skipEvicted: true }, end, hint);
   }

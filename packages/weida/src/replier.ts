@@ -33,10 +33,10 @@ export class IncomingRequest extends Message {
   /** Asks the requester to report on the reply. Set it before the handler returns. */
   replyReport: ReportOptions | undefined;
   /**
-   * Whether the reply waits for a requester that stops reading, instead of failing after
-   * `idleTimeoutMs`. It suits a reply that never ends. Set it before the handler returns.
+   * Replaces `idleTimeoutMs` for the reply, which then waits for a requester that has stopped
+   * reading until this aborts. Set it before the handler returns.
    */
-  replyWaits = false;
+  replyTimeout: AbortSignal | undefined;
   #signal: AbortSignal | undefined;
 
   /** Aborted when the requester gives up or dies. */
@@ -87,10 +87,21 @@ async function writeReply(
   const { header, body } = toOutgoing(undefined, payload, request.replyHeader);
   const { replyReport } = request;
   const reportFields = replyReport && session.reports.requestWithTimeout(replyReport, stream);
+  const head = encodeHead({ ...header, ...reportFields }, session.agreed);
+  const { replyTimeout } = request;
+  if (replyTimeout === undefined) return writeTransfer(stream, head, body);
+
+  replyTimeout.throwIfAborted();
   const { idleTimeoutMs } = stream;
-  if (request.replyWaits) stream.idleTimeoutMs = Infinity;
-  await writeTransfer(stream, encodeHead({ ...header, ...reportFields }, session.agreed), body);
-  stream.idleTimeoutMs = idleTimeoutMs;
+  const giveUp = (): void => stream.abort('timeout');
+  stream.idleTimeoutMs = Infinity;
+  replyTimeout.addEventListener('abort', giveUp);
+  try {
+    await writeTransfer(stream, head, body);
+  } finally {
+    replyTimeout.removeEventListener('abort', giveUp);
+    stream.idleTimeoutMs = idleTimeoutMs;
+  }
 }
 
 /** The stream also fails if the source of a streamed reply does, but then with our own error. */

@@ -167,6 +167,8 @@ it.for(['files', 'PostgreSQL', 'JetStream'] as const)(
       readers.push(new Reader(port, readers.length % 2 > 0, REPLAYS[readers.length % 3]!));
     }
 
+    const haveStarted = () => readers.every(({ next, fault }) => next > 1 || fault !== undefined);
+    await expect.poll(haveStarted, { timeout: 600_000 }).toBe(true);
     await using client = connect(url, { token });
     const fast = client.subscribe({ from: 'all', live: false, filter: { session: 's1' } });
     expect(await Array.fromAsync(fast)).toHaveLength(EVENTS + 1);

@@ -10,7 +10,7 @@ import {
   type ReplayHint,
 } from '../event-log.js';
 import { OffsetReplay } from './by-offset.js';
-import { PositionReplay } from './by-position.js';
+import { lostEnd, PositionReplay } from './by-position.js';
 import type { ReplaySource, Step } from './contracts.js';
 import type { SessionAllowance } from './session-budget.js';
 import { SessionProgress } from './session-progress.js';
@@ -28,7 +28,7 @@ export class AllSessionsReplay implements ReplaySource {
   /** The session that's being read. */
   #current: { readonly session: string; readonly progress: SessionProgress } | undefined;
   /** How far the log has got, if it has chosen log order by itself. */
-  #offset: LogOffset = 0;
+  #offset: LogOffset | undefined;
   #hasRoomForNotes = true;
   #rest: OffsetReplay | undefined;
   #wasOvertaken = false;
@@ -43,10 +43,36 @@ export class AllSessionsReplay implements ReplaySource {
   }
 
   async *read(hint: ReplayHint): AsyncGenerator<Iterable<Step>> {
-    const rest = this.#rest ?? (yield* this.#readSessions(hint));
-    if (rest === undefined) return;
-    for await (const steps of rest.read(hint)) yield this.#withoutRepeats(steps);
+    if (this.#rest === undefined) yield* this.#readSessions(hint);
+    if (this.#rest === undefined) return;
+    for await (const steps of this.#rest.read(hint)) yield this.#markRepeats(steps);
     if (this.#wasOvertaken && !this.#hasContinued) yield await this.#findMarkers(hint);
+  }
+
+  /** Sets `#rest`, unless it reaches the end. */
+  async *#readSessions(hint: ReplayHint): AsyncGenerator<Iterable<Step>> {
+    // If this never changes, the caller has stopped the generator.
+    let outcome: 'stopped' | 'done' | 'overtaken' | 'out-of-room' = 'stopped';
+    try {
+      for await (const page of this.#log.replay({ type: 'all' }, this.#upTo, hint)) {
+        yield this.#pass(page);
+        if (!this.#hasRoomForNotes) break;
+      }
+      outcome = this.#hasRoomForNotes ? 'done' : 'out-of-room';
+    } catch (error) {
+      outcome = isEvicted(error) ? 'overtaken' : 'done';
+      if (outcome === 'done') throw error;
+    } finally {
+      if (outcome !== 'done') await this.#switchToLogOrder();
+    }
+    if (outcome === 'overtaken') yield this.#markRepeats([{ type: 'evicted', isNew: true }]);
+  }
+
+  /** Starts at what's stored now, so that only a later eviction counts as a loss. */
+  async #switchToLogOrder(): Promise<void> {
+    this.#current?.progress.releaseEvent();
+    const offset = this.#offset ?? (await findStart(this.#log, this.#upTo));
+    this.#rest = new OffsetReplay(this.#log, { offset, upTo: this.#upTo });
   }
 
   /** No later Event shows that a session has lost its end, but a resume by position would. */
@@ -54,37 +80,15 @@ export class AllSessionsReplay implements ReplaySource {
     this.#hasContinued = true;
     const position = this.#current?.progress.position;
     if (position === undefined) return [];
-    const markers = [];
+    const markers: Step[] = [];
     const resume = new PositionReplay(this.#log, [position], this.#upTo, this.#caller);
     for await (const steps of resume.read(hint)) {
-      markers.push(...Array.from(steps).filter(({ type }) => type !== 'event'));
+      for (const step of steps) {
+        if (step.type === 'exhausted') markers.push(step);
+        if (step.type === 'session-end' && step.gap === true) markers.push(lostEnd(step.session));
+      }
     }
     return markers;
-  }
-
-  /** Returns the replay of the rest, unless it has reached the end. */
-  async *#readSessions(hint: ReplayHint): AsyncGenerator<Iterable<Step>, OffsetReplay | undefined> {
-    try {
-      for await (const page of this.#log.replay({ type: 'all' }, this.#upTo, hint)) {
-        yield this.#pass(page);
-        if (!this.#hasRoomForNotes) return this.#useLogOrder({ skipEvicted: true });
-      }
-      return undefined;
-    } catch (error) {
-      if (!isEvicted(error)) throw error;
-      const rest = this.#useLogOrder({ skipEvicted: true });
-      yield this.#withoutRepeats([{ type: 'evicted' }]);
-      return rest;
-    } finally {
-      this.#useLogOrder({ skipEvicted: false });
-    }
-  }
-
-  #useLogOrder({ skipEvicted }: { readonly skipEvicted: boolean }): OffsetReplay {
-    this.#current?.progress.shrink();
-    const range = { offset: this.#offset, upTo: this.#upTo, skipEvicted };
-    this.#rest ??= new OffsetReplay(this.#log, range);
-    return this.#rest;
   }
 
   *#pass(steps: readonly Replayed[]): Generator<Step> {
@@ -110,10 +114,11 @@ export class AllSessionsReplay implements ReplaySource {
     this.#current.progress.add(wire);
   }
 
-  *#withoutRepeats(steps: Iterable<Step>): Generator<Step> {
+  *#markRepeats(steps: Iterable<Step>): Generator<Step> {
     for (const step of steps) {
       if (step.type === 'evicted') this.#wasOvertaken = true;
       if (step.type !== 'event' || this.#isNew(step.wire)) yield step;
+      else yield { type: 'repeat', length: step.wire.json.length };
     }
   }
 
@@ -125,4 +130,14 @@ export class AllSessionsReplay implements ReplaySource {
     this.#hasContinued = true;
     return true;
   }
+}
+
+/** Returns the offset before the first Event that the log still has. */
+async function findStart(log: EventLog, upTo: LogOffset): Promise<LogOffset> {
+  for await (const steps of new OffsetReplay(log, { offset: 0, upTo, skipEvicted: true }).read(
+    {},
+  )) {
+    for (const step of steps) if (step.type === 'event') return (step.offset ?? 1) - 1;
+  }
+  return 0;
 }

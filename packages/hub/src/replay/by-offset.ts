@@ -41,8 +41,8 @@ export class OffsetReplay implements ReplaySource {
   async *read(hint: ReplayHint): AsyncGenerator<Iterable<Step>> {
     if (this.#loss === 'unknown') this.#loss = await this.#log.findLoss(this.#offset);
     while (this.#offset < this.#upTo) {
+      const from = { offset: this.#offset, skipEvicted: this.#skipsEvicted };
       try {
-        const from = { offset: this.#offset, skipEvicted: this.#skipsEvicted };
         for await (const page of this.#log.replay({ type: 'offset', ...from }, this.#upTo, hint)) {
           if (this.#loss === undefined) yield this.#pass(page);
           else yield* this.#splitAtLosses(page);
@@ -52,7 +52,7 @@ export class OffsetReplay implements ReplaySource {
         this.#attempts += 1;
         if (!isEvicted(error) || this.#attempts >= MAX_ATTEMPTS) throw error;
         this.#skipsEvicted = true;
-        yield [{ type: 'evicted' }];
+        yield [{ type: 'evicted', isNew: from.skipEvicted }];
       }
     }
     if (!this.#hasLossBefore(this.#upTo + 1)) return;

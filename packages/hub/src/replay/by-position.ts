@@ -1,5 +1,10 @@
 import type { Principal } from '@aepkit/access';
-import { comparePositions, type Position, type SeqPosition } from '@aepkit/envelope';
+import {
+  comparePositions,
+  type ExhaustedItem,
+  type Position,
+  type SeqPosition,
+} from '@aepkit/envelope';
 import { headOf, lowestPositions } from '@aepkit/envelope/internal';
 
 import {
@@ -13,10 +18,14 @@ import { MAX_ATTEMPTS, type ReplaySource, type Step } from './contracts.js';
 import { SessionProgress } from './session-progress.js';
 import { VisibleMarkers } from './visible-markers.js';
 
+type SessionEnd = Extract<Replayed, { type: 'session-end' }>;
+
 /** A session whose end hasn't been read yet. */
 interface Unfinished {
   readonly start: Position;
   progress?: SessionProgress;
+  /** Whether a read stopped within it, and the log has yet to show that it still has it. */
+  isInterrupted?: boolean;
   /** The last gap marker, which the log repeats if it's asked from the same position. */
   marker?: SeqPosition;
 }
@@ -56,7 +65,10 @@ export class PositionReplay implements ReplaySource {
         this.#attempts += 1;
         if (!isEvicted(error) || this.#attempts >= MAX_ATTEMPTS) throw error;
       } finally {
-        for (const { progress } of this.#sessions.values()) progress?.shrink();
+        for (const session of this.#sessions.values()) {
+          session.progress?.releaseEvent();
+          session.isInterrupted = session.progress !== undefined;
+        }
       }
     }
   }
@@ -67,8 +79,9 @@ export class PositionReplay implements ReplaySource {
         const marker = this.#markers.takeBefore(step);
         if (marker !== undefined) yield marker;
         if (this.#isNewEvent(step)) yield step;
-      } else if (this.#isNewMarker(step)) {
-        const visible = this.#markers.filter(step);
+      } else {
+        const marker = step.type === 'exhausted' ? this.#ifNew(step) : this.#finish(step);
+        const visible = marker && this.#markers.filter(marker);
         if (visible !== undefined) yield visible;
       }
     }
@@ -77,21 +90,31 @@ export class PositionReplay implements ReplaySource {
   #isNewEvent({ wire }: Extract<Replayed, { type: 'event' }>): boolean {
     const session = this.#sessions.get(headOf(wire).session ?? '');
     if (session === undefined) return true;
+    session.isInterrupted = false;
     session.progress ??= new SessionProgress();
     if (!session.progress.add(wire)) return false;
     this.#attempts = 0;
     return true;
   }
 
-  #isNewMarker(step: Exclude<Replayed, { type: 'event' }>): boolean {
-    if (step.type === 'session-end') {
-      this.#sessions.delete(step.session);
-      this.#attempts = 0;
-      return true;
-    }
-    const session = this.#sessions.get(step.session);
-    if (session?.marker !== undefined && comparePositions(session.marker, step) === 0) return false;
-    if (session !== undefined) session.marker = step;
-    return true;
+  #ifNew(marker: ExhaustedItem): ExhaustedItem | undefined {
+    const session = this.#sessions.get(marker.session);
+    if (session === undefined) return marker;
+    const isRepeat = session.marker !== undefined && comparePositions(session.marker, marker) === 0;
+    session.marker = marker;
+    return isRepeat ? undefined : marker;
   }
+
+  #finish(end: SessionEnd): SessionEnd {
+    const isGone = end.gap === true && this.#sessions.get(end.session)?.isInterrupted === true;
+    this.#sessions.delete(end.session);
+    this.#attempts = 0;
+    // A log that has forgotten a session can't be sure of a gap, but we saw that it had more.
+    return isGone ? lostEnd(end.session) : end;
+  }
+}
+
+/** Ends a session whose last Events are missing. */
+export function lostEnd(session: string): SessionEnd {
+  return { type: 'session-end', session, gap: true };
 }

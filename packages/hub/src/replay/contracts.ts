@@ -1,4 +1,20 @@
+import type { Principal } from '@aepkit/access';
+import type { CloseReason } from '@aepkit/binding';
+
+import type { SharedBatch } from '../delivery.js';
 import type { LogOffset, Replayed, ReplayHint } from '../event-log.js';
+import type { SinkWriter } from '../sink-writer.js';
+
+/** The connection that a replay is for. */
+export interface ReplayHost {
+  readonly id: string;
+  readonly principal: Principal;
+  readonly writer: SinkWriter;
+  /** Waits until the sink has room, or the connection has ended. Never rejects. */
+  drain(): Promise<void>;
+  redact(batch: SharedBatch): Promise<void>;
+  end(reason: CloseReason): void;
+}
 
 /** An upstream has lost Events here. If there's an `offset`, that covers the log up to it. */
 interface UpstreamLoss {
@@ -9,9 +25,20 @@ interface UpstreamLoss {
 /** The log no longer has some Events that were ahead. */
 interface Eviction {
   readonly type: 'evicted';
+  /** False if they may have been gone at the previous report. */
+  readonly isNew: boolean;
 }
 
-export type Step = Replayed | UpstreamLoss | Eviction;
+/** An Event that was sent before. Passing it is progress, too. */
+interface Repeat {
+  readonly type: 'repeat';
+  readonly length: number;
+}
+
+/** What a consumer has to be told. */
+export type Notice = Exclude<Replayed, { type: 'event' }> | UpstreamLoss | Eviction;
+
+export type Step = Replayed | Notice | Repeat;
 
 /**
  * A replay that can let go of its page at any step. A step counts as read once it has been taken

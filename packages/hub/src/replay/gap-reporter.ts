@@ -1,80 +1,71 @@
-import type { CloseReason } from '@aepkit/binding';
-
+import { type SourcePosition, sourcePositionOf } from '../delivery.js';
 import type { Exhausted } from '../event-log.js';
 import type { LiveSubscription, QueuedBatch } from '../fanout.js';
-import type { SinkWriter } from '../sink-writer.js';
-import type { Step } from './contracts.js';
-import type { SkippedEvents } from './skipped-events.js';
-
-interface Host {
-  readonly writer: SinkWriter;
-  end(reason: CloseReason): void;
-}
+import type { Backlog } from './backlog.js';
+import type { Notice, ReplayHost } from './contracts.js';
 
 /**
  * Tells the subscriptions of one replay what they've missed. Those with cursors get an empty one
  * (spec/aepkit-cursor.md §3), and the others a gap marker for each session (AEP-0003 §5).
  */
 export class GapReporter {
-  readonly #host: Host;
+  readonly #host: ReplayHost;
   readonly #subscriptions: readonly LiveSubscription[];
-  readonly #skipped: SkippedEvents | undefined;
+  readonly #backlog: Backlog | undefined;
   /** Gaps that have no Event between them are reported as one. */
   #isAfterGap = false;
-  /** One report of an eviction covers the rest of the replay. */
   #hasReportedEviction = false;
+  /** The last position that was sent. */
+  #latest: SourcePosition | undefined;
 
-  /** @param skipped what's due, unless the log marks its gaps by itself */
+  /** @param backlog what's due, unless the log marks its gaps by itself */
   constructor(
-    host: Host,
+    host: ReplayHost,
     subscriptions: readonly LiveSubscription[],
-    skipped: SkippedEvents | undefined,
+    backlog: Backlog | undefined,
   ) {
     this.#host = host;
     this.#subscriptions = subscriptions;
-    this.#skipped = skipped;
+    this.#backlog = backlog;
   }
 
-  report(step: Exclude<Step, { type: 'event' }>): void {
-    const { writer } = this.#host;
-    if (step.type === 'evicted') this.#skipped?.recordEviction();
-    for (const subscription of this.#subscriptions) {
-      if (step.type === 'exhausted') {
-        writer.sendMarker(
-          { session: step.session, epoch: step.epoch, seq: step.seq },
-          subscription,
-        );
-      } else if (step.type === 'session-end') {
-        const condition = step.after === undefined ? undefined : { after: step.after };
-        if (subscription.live) writer.addMarker(step.session, subscription, condition);
-      } else if (this.#isNews(step.type) && subscription.cursor !== undefined) {
-        writer.sendGap(subscription);
-      }
+  report(notice: Notice): void {
+    if (notice.type === 'exhausted') {
+      this.#mark({ session: notice.session, epoch: notice.epoch, seq: notice.seq });
+    } else if (notice.type === 'session-end') {
+      this.#reportEnd(notice);
+    } else if (notice.type === 'loss') {
+      this.#sendGap();
+    } else {
+      this.#backlog?.recordEviction(this.#latest);
+      // One report covers all that was gone by then, however often the replay resumes.
+      if (notice.isNew || !this.#hasReportedEviction) this.#sendGap();
+      this.#hasReportedEviction = true;
     }
-    this.#isAfterGap = step.type === 'evicted' || step.type === 'loss';
-    this.#hasReportedEviction ||= step.type === 'evicted';
   }
 
   /** Sends the markers that have to precede these Events. */
   reportBefore({ batch, matched }: QueuedBatch): void {
     this.#isAfterGap = false;
-    if (this.#skipped === undefined) return;
+    const last = batch.deliveries.findLast(({ wire }) => sourcePositionOf(wire) !== undefined);
+    if (last !== undefined) this.#latest = sourcePositionOf(last.wire);
+    if (this.#backlog === undefined) return;
     for (const [i, { wire }] of batch.deliveries.entries()) {
-      const marker = this.#skipped.deliver(wire);
-      if (marker !== undefined) this.#sendMarker(marker, matched[i] ?? this.#subscriptions);
+      const marker = this.#backlog.recordSent(wire);
+      if (marker !== undefined) this.#markWithoutCursors(marker, matched[i] ?? this.#subscriptions);
     }
   }
 
   /** Reports the losses that no later Event has shown. */
   finish(): void {
     const { writer } = this.#host;
-    for (const marker of this.#skipped?.finish() ?? []) {
+    for (const marker of this.#backlog?.finish() ?? []) {
       const concerned = this.#subscriptions.filter(
         ({ filter }) => filter.sessions?.has(marker.session) !== false,
       );
-      this.#sendMarker(marker, concerned);
+      this.#markWithoutCursors(marker, concerned);
     }
-    if (this.#skipped?.hasUnmarkedLoss !== true) return;
+    if (this.#backlog?.hasUnmarkedLoss !== true) return;
     for (const subscription of this.#subscriptions) {
       if (writer.hasCursors(subscription)) continue;
       // Only the end of the connection can tell a sink that has no way to report it.
@@ -83,11 +74,30 @@ export class GapReporter {
     }
   }
 
-  #isNews(type: 'evicted' | 'loss'): boolean {
-    return !this.#isAfterGap && (type === 'loss' || !this.#hasReportedEviction);
+  #reportEnd({ session, after }: Extract<Notice, { type: 'session-end' }>): void {
+    // A session that breaks off may never have the next Event that its marker would wait for.
+    if (after === undefined && this.#latest?.session === session) {
+      this.#mark({ session, epoch: this.#latest.epoch, seq: this.#latest.seq + 1 });
+    }
+    const condition = after === undefined ? undefined : { after };
+    for (const subscription of this.#subscriptions) {
+      if (subscription.live) this.#host.writer.addMarker(session, subscription, condition);
+    }
   }
 
-  #sendMarker(marker: Exhausted, subscriptions: readonly LiveSubscription[]): void {
+  #mark(marker: Exhausted): void {
+    for (const each of this.#subscriptions) this.#host.writer.sendMarker(marker, each);
+  }
+
+  #sendGap(): void {
+    if (this.#isAfterGap) return;
+    this.#isAfterGap = true;
+    for (const subscription of this.#subscriptions) {
+      if (subscription.cursor !== undefined) this.#host.writer.sendGap(subscription);
+    }
+  }
+
+  #markWithoutCursors(marker: Exhausted, subscriptions: readonly LiveSubscription[]): void {
     const { writer } = this.#host;
     for (const subscription of subscriptions) {
       if (!writer.hasCursors(subscription)) writer.sendMarker(marker, subscription);

@@ -1,23 +1,20 @@
 import { setImmediate } from 'node:timers/promises';
 
-import type { Principal } from '@aepkit/access';
 import { senderOf } from '@aepkit/access/internal/principal';
-import { type CloseReason, NO_CURSOR } from '@aepkit/binding';
+import { NO_CURSOR } from '@aepkit/binding';
 import { parseTimeCursor } from '@aepkit/binding/internal';
 import { Wakeup } from '@aepkit/utils';
 
-import type { SharedBatch } from '../delivery.js';
 import type { LogOffset } from '../event-log.js';
 import type { HubState } from '../hub-state.js';
 import { firstReplay, type ReplaySegment, type ReplayStart } from '../segments.js';
-import type { SinkWriter } from '../sink-writer.js';
 import { AllSessionsReplay } from './all-sessions.js';
 import { OffsetReplay } from './by-offset.js';
 import { PositionReplay } from './by-position.js';
-import type { ReplaySource } from './contracts.js';
+import type { ReplayHost, ReplaySource } from './contracts.js';
 import { GapReporter } from './gap-reporter.js';
 import { SessionAllowance } from './session-budget.js';
-import { SkippedEvents } from './skipped-events.js';
+import { Backlog } from './backlog.js';
 import type { Pace, Turn } from './turns.js';
 import { ReplayWrites, type Write } from './writes.js';
 
@@ -25,17 +22,6 @@ import { ReplayWrites, type Write } from './writes.js';
 const SHORT_REPLAY = 1000;
 /** A consumer is slow if its sink stays full for this long. */
 const SLOW_DRAIN_MS = 500;
-
-/** The connection that a replay is for. */
-export interface ReplayHost {
-  readonly id: string;
-  readonly principal: Principal;
-  readonly writer: SinkWriter;
-  /** Waits until the sink has room, or the connection has ended. Never rejects. */
-  drain(): Promise<void>;
-  redact(batch: SharedBatch): Promise<void>;
-  end(reason: CloseReason): void;
-}
 
 /**
  * Sends one segment from the log, in turns. It only holds a page during a turn. If another replay
@@ -46,7 +32,7 @@ export class ReplaySender {
   readonly #segment: ReplaySegment;
   readonly #host: ReplayHost;
   readonly #allowance: SessionAllowance;
-  readonly #skipped: SkippedEvents | undefined;
+  readonly #backlog: Backlog | undefined;
   readonly #gaps: GapReporter;
   /** Wakes on whatever can end a wait: a turn, a drained sink, or the end of a subscription. */
   readonly #changed = new Wakeup();
@@ -61,11 +47,9 @@ export class ReplaySender {
     this.#segment = segment;
     this.#host = host;
     this.#allowance = new SessionAllowance(hub.sessionBudget, host.id);
-    this.#skipped =
-      segment.from?.type === 'all'
-        ? SkippedEvents.unknown(hub.sessionBudget, host.id)
-        : segment.skipped;
-    this.#gaps = new GapReporter(host, segment.subscriptions, this.#skipped);
+    this.#backlog =
+      segment.from?.type === 'all' ? Backlog.unknown(hub.sessionBudget, host.id) : segment.skipped;
+    this.#gaps = new GapReporter(host, segment.subscriptions, this.#backlog);
   }
 
   isStopped(): boolean {
@@ -81,7 +65,7 @@ export class ReplaySender {
       await this.#sendInTurns(from);
       if (this.isStopped()) return 0;
       this.#gaps.finish();
-      return this.#skipped?.dropped ?? 0;
+      return this.#backlog?.dropped ?? 0;
     } finally {
       this.#release();
     }
@@ -101,7 +85,7 @@ export class ReplaySender {
   #release(): void {
     this.#turn?.end();
     this.#allowance.release();
-    this.#skipped?.release();
+    this.#backlog?.release();
   }
 
   /** Accepts or refuses a subscription's cursor. Returns where to start if it's accepted. */
@@ -147,10 +131,13 @@ export class ReplaySender {
   async #sendInTurns(from: ReplayStart): Promise<void> {
     const writes = new ReplayWrites(this.#hub, this.#open(from), { ...this.#segment, from });
     let pace: Pace = this.#countOffsets(from) <= SHORT_REPLAY ? 'short' : 'new';
+    const applicant = {
+      sender: senderOf(this.#host.principal),
+      startedAt: performance.now(),
+      onChange: () => this.#changed.wake(),
+    };
     for (let isDone = false; !isDone && !this.isStopped();) {
-      const turn = this.#hub.replayTurns.take(senderOf(this.#host.principal), pace, () =>
-        this.#changed.wake(),
-      );
+      const turn = this.#hub.replayTurns.take({ ...applicant, pace });
       this.#turn = turn;
       await this.#until(() => turn.hasStarted);
       isDone = await this.#sendTurn(writes, turn, from.type === 'offset');
@@ -170,10 +157,11 @@ export class ReplaySender {
       if (!write.batch.isReady) await this.#host.redact(write.batch);
       if (this.isStopped()) return true;
       this.#write(write, hasCheckpoints);
-      if (this.#host.writer.isFull && !(await this.#drainsDuring(turn))) return false;
+      if (this.#host.writer.isFull && !(await this.#drainsDuring(turn)))
+        return write.ends === 'replay';
       this.#sendCheckpoint();
       if (this.isStopped()) return true;
-      if (write.endsPage && turn.isWanted) return false;
+      if (write.ends === 'page' && turn.isWanted) return false;
     }
     return true;
   }

@@ -41,12 +41,14 @@ export class SessionProgress {
     const position = sourcePositionOf(wire);
     const order = position === undefined ? 0 : this.#compare(position);
     if (order !== 0) return order < 0;
-    this.shrink();
-    return this.#keys.has(dedupeKey(wire.event));
+    const key = dedupeKey(wire.event);
+    return (
+      this.#keys.has(key) || (this.#first !== undefined && dedupeKey(this.#first.event) === key)
+    );
   }
 
-  /** Lets go of the one Event that it holds, which may be part of a page. */
-  shrink(): void {
+  /** Keeps only the key of the one Event that it holds, which may be part of a page. */
+  releaseEvent(): void {
     if (this.#first !== undefined) this.#keys.add(dedupeKey(this.#first.event));
     this.#first = undefined;
   }

@@ -1,7 +1,9 @@
 /** How many replays can read at a time. Each holds a page of the log in memory. */
 export const MAX_TURNS = 32;
 /** How many of those can be from one line. */
-export const MAX_LINE_TURNS = 8;
+export const MAX_LINE_TURNS = 16;
+/** Further turns for short replays, since a long scan that finds nothing keeps its turn. */
+export const RESERVED_TURNS = 8;
 
 /**
  * What's known about a replay when it asks for a turn.
@@ -21,77 +23,104 @@ export interface Turn {
   end(): void;
 }
 
-/** Tells a replay that its turn has started, or that it may be wanted. */
-type Notify = () => void;
+/** A replay that asks for a turn. */
+export interface Applicant {
+  readonly sender: string;
+  readonly pace: Pace;
+  /** When the replay began, by any clock. */
+  readonly startedAt: number;
+  /** Called when its turn has started, or may be wanted. */
+  readonly onChange: () => void;
+}
 
 interface Line {
   readonly key: string;
-  readonly running: Set<Notify>;
-  readonly waiting: Set<Notify>;
+  /** It only gets a turn while fewer than this are running in all lines. */
+  readonly limit: number;
+  readonly running: Set<Applicant>;
+  readonly waiting: Set<Applicant>;
+  servesNewest: boolean;
 }
 
 /**
  * Bounds the memory that replays share. Each sender has a line for each pace, and the lines are
  * served in rotation, so a crowd in one of them doesn't hold up the others.
+ *
+ * A slow consumer looks fast until it has filled its socket's buffers. So within a line, every
+ * other turn goes to the newest replay, which then needn't keep step with an earlier crowd.
  */
 export class ReplayTurns {
   /** In the order in which they're served next. */
   readonly #lines = new Map<string, Line>();
-  readonly #running = new Set<Notify>();
+  readonly #running = new Set<Applicant>();
   #waitingCount = 0;
 
-  /** Joins a line. The turn may start at once. */
-  take(sender: string, pace: Pace, onChange: () => void): Turn {
-    const key = `${pace} ${sender}`;
-    const line = this.#lines.get(key) ?? { key, running: new Set(), waiting: new Set() };
+  /** Joins a line. The turn may start at once. Pass a new object each time. */
+  take(applicant: Applicant): Turn {
+    const key = `${applicant.pace} ${applicant.sender}`;
+    const line = this.#lines.get(key) ?? createLine(key, applicant.pace);
     this.#lines.set(key, line);
-    const notify = (): void => onChange();
-    line.waiting.add(notify);
+    line.waiting.add(applicant);
     this.#waitingCount += 1;
     this.#serve(line);
-    if (line.waiting.has(notify)) this.#notifyRunning();
+    if (line.waiting.has(applicant)) this.#notifyRunning();
 
-    const isWanted = (): boolean =>
-      line.waiting.size > 0 || (this.#waitingCount > 0 && this.#running.size >= MAX_TURNS);
+    const isWanted = (): boolean => line.waiting.size > 0 || this.#isOversubscribed;
     return {
       get hasStarted() {
-        return line.running.has(notify);
+        return line.running.has(applicant);
       },
       get isWanted() {
         return isWanted();
       },
-      end: () => this.#end(line, notify),
+      end: () => this.#end(line, applicant),
     };
   }
 
-  #end(line: Line, notify: Notify): void {
-    const wasWaiting = line.waiting.delete(notify);
+  get #isOversubscribed(): boolean {
+    return this.#waitingCount > 0 && this.#running.size >= MAX_TURNS;
+  }
+
+  #end(line: Line, applicant: Applicant): void {
+    const wasWaiting = line.waiting.delete(applicant);
     if (wasWaiting) this.#waitingCount -= 1;
-    else if (!line.running.delete(notify)) return;
+    else if (!line.running.delete(applicant)) return;
     if (line.running.size + line.waiting.size === 0) this.#lines.delete(line.key);
     if (wasWaiting) return;
-    this.#running.delete(notify);
+    this.#running.delete(applicant);
     for (const next of this.#lines.values()) if (this.#serve(next)) break;
   }
 
-  /** Starts the first turn of a line if there's room, and moves that line to the back. */
+  /** Starts a turn of a line if there's room, and moves that line to the back. */
   #serve(line: Line): boolean {
-    const [next] = line.waiting;
-    if (next === undefined || line.running.size >= MAX_LINE_TURNS) return false;
-    if (this.#running.size >= MAX_TURNS) return false;
+    if (line.running.size >= MAX_LINE_TURNS || this.#running.size >= line.limit) return false;
+    const next = findNext(line);
+    if (next === undefined) return false;
+    line.servesNewest = !line.servesNewest;
     line.waiting.delete(next);
     this.#waitingCount -= 1;
     line.running.add(next);
     this.#running.add(next);
     this.#lines.delete(line.key);
     this.#lines.set(line.key, line);
-    // That may have been the last turn, which makes the others wanted.
-    if (this.#waitingCount > 0 && this.#running.size >= MAX_TURNS) this.#notifyRunning();
-    else next();
+    if (this.#isOversubscribed) this.#notifyRunning();
+    else next.onChange();
     return true;
   }
 
   #notifyRunning(): void {
-    for (const notify of this.#running) notify();
+    for (const { onChange } of this.#running) onChange();
   }
+}
+
+function createLine(key: string, pace: Pace): Line {
+  const limit = pace === 'short' ? MAX_TURNS + RESERVED_TURNS : MAX_TURNS;
+  return { key, limit, running: new Set(), waiting: new Set(), servesNewest: false };
+}
+
+function findNext({ waiting, servesNewest }: Line): Applicant | undefined {
+  let [next] = waiting;
+  if (next === undefined || !servesNewest) return next;
+  for (const other of waiting) if (other.startedAt > next.startedAt) next = other;
+  return next;
 }

@@ -17,7 +17,7 @@ import {
 import type { HubState } from '../hub-state.js';
 import { needsPipeline } from '../redaction.js';
 import type { ReplaySegment } from '../segments.js';
-import type { ReplaySource, Step } from './contracts.js';
+import type { Notice, ReplaySource, Step } from './contracts.js';
 import { createHint } from './hint.js';
 
 /** `epoch` is left out: a head has 0 where the Event has none, which a filter tells apart. */
@@ -27,13 +27,13 @@ const PAGE_WRITES = 4;
 
 /** Events that go out together, and what follows them. */
 export interface Write extends QueuedBatch {
-  readonly marker: Exclude<Step, { type: 'event' }> | undefined;
+  readonly marker: Notice | undefined;
   /** The checkpoint before these Events, if they're the first of a first replay. */
   readonly start: LogOffset | undefined;
   /** How far a replay in log order has got, including the marker. */
   readonly offset: LogOffset | undefined;
-  /** Whether it uses up a page, so that stopping here wastes nothing. */
-  readonly endsPage: boolean;
+  /** Stopping at the end of a page wastes nothing. */
+  readonly ends: 'page' | 'replay' | undefined;
 }
 
 /**
@@ -76,19 +76,28 @@ export class ReplayWrites {
     const { events: log, replayWriteBytes } = this.#hub.options;
     this.#turnChars = 0;
     for await (const steps of this.#source.read(await createHint(log, this.#subscriptions))) {
+      const charsBefore = this.#turnChars;
       for (const step of steps) {
         if (step.type === 'event') {
           if (!this.#add(step)) continue;
           yield this.#take();
           await setImmediate();
+        } else if (step.type === 'repeat') {
+          this.#turnChars += step.length;
         } else if (step.type !== 'session-end' || step.gap === true) {
           // A gap marker goes between the previous session's Events and its own (AEP-0003 §5).
           yield this.#take(step);
         }
       }
-      if (this.#turnChars >= PAGE_WRITES * replayWriteBytes) yield this.#take(undefined, true);
+      if (this.#turnChars >= PAGE_WRITES * replayWriteBytes) {
+        yield this.#take(undefined, 'page');
+        await setImmediate();
+      } else if (this.#turnChars === charsBefore && this.#deliveries.length === 0) {
+        // A scan that finds nothing has no place to resume from, but must notice its end.
+        yield this.#take();
+      }
     }
-    yield this.#take();
+    yield this.#take(undefined, 'replay');
   }
 
   /** Returns whether the write is complete. */
@@ -112,7 +121,7 @@ export class ReplayWrites {
     return isComplete;
   }
 
-  #take(marker?: Write['marker'], endsPage = false): Write {
+  #take(marker?: Notice, ends?: Write['ends']): Write {
     if (marker !== undefined) this.#offset = marker.type === 'loss' ? marker.offset : undefined;
     const start = this.#start;
     this.#start = undefined;
@@ -124,7 +133,7 @@ export class ReplayWrites {
       marker,
       start,
       offset: this.#offset,
-      endsPage,
+      ends,
     };
   }
 }

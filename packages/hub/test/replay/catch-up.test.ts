@@ -102,6 +102,41 @@ it('a lost Event without a position is reported as a gap, or else by disconnecti
   expect([sink.story.join(' '), mute.closing?.reason]).toEqual(['a0 b0 (gap)', 'replay-evicted']);
 });
 
+it("one session's marker doesn't stand in for a lost Event without a position", async () => {
+  const { subscribe, publish } = replayingHub({ maxSessions: 1 }, TINY_QUEUE);
+  const { sink } = await subscribe({}, 1);
+  const routed = buildWire({ type: 'attention.routed', session: 'a', seq: undefined });
+  await publish(...events('a0'), routed, ...events('b0 c0'));
+  await readAll(sink);
+  expect(sink.story.join(' ')).toBe('a0 c0 (b from 1) (gap)');
+});
+
+it('a consumer with cursors hears of a second eviction in the same catch-up', async () => {
+  const { subscribe, publish } = replayingHub({ perSession: 4 }, TINY_QUEUE);
+  const { sink } = await subscribe({ cursor: '' }, 1);
+  await publish(...events('a0 a1 a2 a3 a4 a5 b0 b1 b2'));
+  sink.drain(1);
+  await settle();
+  await publish(...events('b3 b4'));
+  await readAll(sink);
+  expect(sink.story.join(' ')).toBe('a0 (gap) a2 a3 a4 a5 (gap) b1 b2 b3 b4');
+});
+
+it('a consumer that stays behind still gets the Events that no replay includes', async () => {
+  const { subscribe, publish } = replayingHub({}, { maxQueuedBytes: 3000 });
+  const { sink } = await subscribe({}, 1);
+  let seq = 0;
+  const stored = (length: number) => Array.from({ length }, () => buildWire({ seq: seq++ }));
+  await publish(...stored(30));
+  for (let round = 0; round < 20; round++) {
+    const idle = { id: `idle${round}`, type: 'agent.idle', session: undefined, seq: undefined };
+    await publish(...stored(10), buildWire({ ...idle, data: undefined }));
+    sink.drain(11);
+    await settle(40);
+  }
+  expect([sink.story.includes('idle10'), sink.closing]).toEqual([true, undefined]);
+});
+
 it('a shutdown waits for a consumer that is catching up', async () => {
   const { hub, subscribe, publish } = replayingHub({}, TINY_QUEUE);
   const { sink } = await subscribe({}, 1);

@@ -8,7 +8,7 @@ import {
   memoryLog,
   type SubscribeRequest,
 } from '../../src/index.js';
-import { MAX_LINE_TURNS } from '../../src/replay/turns.js';
+import { MAX_TURNS } from '../../src/replay/turns.js';
 import { EVERYTHING, POST, settle, TestSink } from '../support.js';
 
 /** A sink that takes cursors too. Its story has each Event's id, each marker and each gap. */
@@ -72,7 +72,7 @@ export function replayingHub(limits: ReplayBufferOptions = {}, options: Partial<
     },
     /** Makes every stalled replay give up its page, by filling all lines for a moment. */
     async crowd() {
-      const count = 5 * MAX_LINE_TURNS;
+      const count = MAX_TURNS + 1;
       const names = Array.from({ length: count }, (_, i) => `reader ${i}`);
       const readers = names.map((name) => {
         const principal = { ...EVERYTHING, name };

@@ -3,7 +3,13 @@ import { buildSession, buildWire } from '@aepkit/testkit';
 import { describe, expect, it } from 'vitest';
 
 import type { SubscribeRequest } from '../../src/index.js';
-import { MAX_LINE_TURNS, MAX_TURNS, ReplayTurns } from '../../src/replay/turns.js';
+import {
+  MAX_LINE_TURNS,
+  MAX_TURNS,
+  type Pace,
+  ReplayTurns,
+  RESERVED_TURNS,
+} from '../../src/replay/turns.js';
 import { EVERYTHING, settle } from '../support.js';
 import { replayingHub, type StorySink } from './support.js';
 
@@ -13,23 +19,48 @@ const numbered = (session: string, seq: number, more = {}) =>
 const after = (...sessions: string[]) => sessions.map((session) => ({ session, epoch: 0, seq: 0 }));
 
 describe('ReplayTurns', () => {
-  const noop = () => undefined;
+  const applicant = (sender: string, pace: Pace, startedAt = 0) => ({
+    sender,
+    pace,
+    startedAt,
+    onChange: () => undefined,
+  });
 
   it('serves the lines in rotation once all turns are taken', () => {
     const turns = new ReplayTurns();
-    const running = Array.from({ length: MAX_TURNS }, (_, i) => turns.take(`s${i}`, 'new', noop));
+    const running = Array.from({ length: MAX_TURNS }, (_, i) =>
+      turns.take(applicant(`s${i}`, 'new')),
+    );
     expect(running.some(({ isWanted }) => isWanted)).toBe(false);
     const waiting = (['slow', 'slow', 'slow', 'fast'] as const).map((pace) =>
-      turns.take('kim', pace, noop),
+      turns.take(applicant('kim', pace)),
     );
     expect(running.every(({ isWanted }) => isWanted)).toBe(true);
     for (const turn of running.slice(0, 2)) turn.end();
     expect(waiting.map(({ hasStarted }) => hasStarted)).toEqual([true, false, false, true]);
   });
 
+  it('gives every other turn of a line to its newest replay', () => {
+    const turns = new ReplayTurns();
+    const take = (_: unknown, startedAt: number) => turns.take(applicant('kim', 'fast', startedAt));
+    const all = Array.from({ length: MAX_LINE_TURNS + 4 }, take);
+    for (const turn of all.slice(0, 2)) turn.end();
+    expect(all.slice(-4).map(({ hasStarted }) => hasStarted)).toEqual([true, false, false, true]);
+  });
+
+  it('keeps some turns for short replays', () => {
+    const turns = new ReplayTurns();
+    for (let i = 0; i < MAX_TURNS; i++) turns.take(applicant(`s${i}`, 'new'));
+    const paces = ['new', 'short'] as const;
+    expect(paces.map((pace) => turns.take(applicant('kim', pace)).hasStarted)).toEqual([
+      false,
+      true,
+    ]);
+  });
+
   it('gives a turn to the next in line if the first has left, however often that ends', () => {
     const turns = new ReplayTurns();
-    const take = () => turns.take('kim', 'new', noop);
+    const take = () => turns.take(applicant('kim', 'new'));
     const [first] = Array.from({ length: MAX_LINE_TURNS }, take);
     const [gone, next, last] = [take(), take(), take()];
     for (const turn of [gone, gone, first!, first!]) turn.end();
@@ -63,7 +94,7 @@ describe.each(KINDS)('a replay %s', (_, request) => {
       await settle(10);
     }
     for (const { sink } of readers) expect(sink.story).toEqual(idsOf(due(wires)));
-    expect(replays.mostOpen).toBe(MAX_TURNS);
+    expect(replays.mostOpen).toBeLessThanOrEqual(MAX_TURNS + RESERVED_TURNS);
   });
 
   it('keeps its page while nobody else wants it', async () => {
@@ -136,6 +167,43 @@ it('a replay of everything marks a session that loses its whole rest [B-218]', a
   sink.drain(Infinity);
   await expect.poll(() => sink.closing?.reason).toBe('replay-complete');
   expect(sink.story.join(' ')).toBe('a0 a1 a2 (a from 5) (gap)');
+});
+
+it.each([[after('a')], ['all' as const]])(
+  'a replay from %j marks a session that is evicted whole while it reads that',
+  async (from) => {
+    const { publish, subscribe } = replayingHub({ maxSessions: 1, chunk: 2 });
+    await publish(...Array.from({ length: 9 }, (_, seq) => numbered('a', seq)));
+    const { sink } = await subscribe({ from, live: false }, 1);
+    await publish(numbered('b', 0));
+    sink.drain(Infinity);
+    await expect.poll(() => sink.closing?.reason).toBe('replay-complete');
+    expect(sink.markers).toEqual([{ session: 'a', epoch: 0, seq: sink.seqs.at(-1)! + 1 }]);
+  },
+);
+
+it("a replay of everything that loses its turn isn't told of what was gone before", async () => {
+  const { publish, subscribe, crowd } = replayingHub({ maxSessions: 2 });
+  await publish(numbered('z', 0), ...[0, 1, 2].map((seq) => numbered('a', seq)), numbered('b', 4));
+  const { sink } = await subscribe({ from: 'all', live: false }, 2);
+  await crowd();
+  sink.drain(Infinity);
+  await expect.poll(() => sink.closing?.reason).toBe('replay-complete');
+  expect(sink.story.join(' ')).toBe('a0 a1 a2 b4');
+});
+
+it('a replay that gives up its turn after its last write reads nothing more', async () => {
+  const { publish, subscribe, crowd, replays } = replayingHub({}, { replayWriteBytes: 65_536 });
+  await publish(numbered('a', 0));
+  const { sink } = await subscribe({ from: 'all', live: false }, 1);
+  await crowd();
+  replays.started = 0;
+  await readOne(sink);
+  expect([sink.story, sink.closing?.reason, replays.started]).toEqual([
+    ['a0'],
+    'replay-complete',
+    0,
+  ]);
 });
 
 it('fast replays take turns page by page, so a later one needs no earlier one to end', async () => {

@@ -1,7 +1,7 @@
 import type { FairBudget } from '@aepkit/binding';
 import { comparePositions, type SeqPosition, sessionKey, type WireEvent } from '@aepkit/envelope';
 
-import { isInLog, type SharedBatch, sourcePositionOf } from '../delivery.js';
+import { isInLog, type SharedBatch, type SourcePosition, sourcePositionOf } from '../delivery.js';
 import type { Exhausted } from '../event-log.js';
 import { SessionAllowance } from './session-budget.js';
 
@@ -18,6 +18,8 @@ interface Span {
 /** The Events of a batch that a catch-up reads from the log. */
 interface Summary {
   readonly count: number;
+  /** How many of them have no position. */
+  readonly unsequenced: number;
   /** By `sessionKey`. */
   readonly spans: ReadonlyMap<string, Span>;
 }
@@ -31,11 +33,12 @@ const summaries = new WeakMap<SharedBatch, Summary>();
  * What a consumer has yet to get from the log. A log doesn't say which Events it has evicted, but a
  * gap marker has to name their session (AEP-0003 §5).
  */
-export class SkippedEvents {
+export class Backlog {
   readonly #allowance: SessionAllowance | undefined;
   readonly #spans = new Map<string, Span>();
   /** How many Events are due. `Infinity` if that's unknown. */
   #count = 0;
+  #unsequenced = 0;
   #evictions = 0;
   /** Whether every session with Events that are due has a span. */
   #hasAllSessions = true;
@@ -47,11 +50,11 @@ export class SkippedEvents {
   }
 
   /** For a replay of everything, which doesn't know what's ahead. */
-  static unknown(budget: FairBudget, connection: string): SkippedEvents {
-    const skipped = new SkippedEvents(budget, connection);
-    skipped.#hasAllSessions = false;
-    skipped.stopCounting();
-    return skipped;
+  static unknown(budget: FairBudget, connection: string): Backlog {
+    const backlog = new Backlog(budget, connection);
+    backlog.#hasAllSessions = false;
+    backlog.stopCounting();
+    return backlog;
   }
 
   /** How many Events the log no longer had, as far as that's known. Read it after the catch-up. */
@@ -61,13 +64,15 @@ export class SkippedEvents {
 
   /** Whether Events may be missing that no marker has told of. Read it after the last marker. */
   get hasUnmarkedLoss(): boolean {
-    return this.#evictions > 0 && this.#count > 0 && !(this.#hasAllSessions && this.#hasMarked);
+    if (this.#evictions === 0 || this.#count <= 0) return false;
+    return this.#unsequenced > 0 || !this.#hasAllSessions || !this.#hasMarked;
   }
 
   add(batch: SharedBatch): void {
-    const { count, spans } = summarize(batch);
+    const { count, unsequenced, spans } = summarize(batch);
     this.#count += count;
     if (this.#allowance === undefined) return;
+    this.#unsequenced += unsequenced;
     for (const [key, span] of spans) {
       const known = this.#spans.get(key);
       if (known !== undefined) widen(known, span);
@@ -81,15 +86,21 @@ export class SkippedEvents {
     this.#count = Infinity;
   }
 
-  recordEviction(): void {
+  /** @param latest the last position that was sent, which may be all that's known of its session */
+  recordEviction(latest: SourcePosition | undefined): void {
     this.#evictions += 1;
+    const span = latest && this.#findSpan(sessionKey(latest), latest.session);
+    if (latest !== undefined && span?.first === SESSION_START) {
+      span.first = { epoch: latest.epoch, seq: latest.seq + 1 };
+    }
   }
 
   /** Records an Event that's about to be sent. Returns the marker that has to precede it. */
-  deliver(wire: WireEvent): Exhausted | undefined {
+  recordSent(wire: WireEvent): Exhausted | undefined {
     this.#count -= 1;
-    if (this.#spans.size === 0 && this.#evictions === 0) return undefined;
+    if (this.#spans.size + this.#unsequenced + this.#evictions === 0) return undefined;
     const position = sourcePositionOf(wire);
+    if (position === undefined && this.#unsequenced > 0) this.#unsequenced -= 1;
     const span = position && this.#findSpan(sessionKey(position), position.session);
     if (position === undefined || span === undefined) return undefined;
     const order = comparePositions(position, span.first);
@@ -135,16 +146,15 @@ function summarize(batch: SharedBatch): Summary {
   if (cached !== undefined) return cached;
   const stored = batch.deliveries.filter(({ admission }) => isInLog(admission));
   const spans = new Map<string, Span>();
-  for (const { wire } of stored) {
-    const position = sourcePositionOf(wire);
-    if (position === undefined) continue;
+  const positions = stored.flatMap(({ wire }) => sourcePositionOf(wire) ?? []);
+  for (const position of positions) {
     const span = { session: position.session, first: position, last: position, checked: 0 };
     const key = sessionKey(position);
     const known = spans.get(key);
     if (known === undefined) spans.set(key, span);
     else widen(known, span);
   }
-  const summary = { count: stored.length, spans };
+  const summary = { count: stored.length, unsequenced: stored.length - positions.length, spans };
   summaries.set(batch, summary);
   return summary;
 }
