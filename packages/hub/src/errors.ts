@@ -109,8 +109,6 @@ export async function callLog<T>(call: () => T | Promise<T>): Promise<T> {
  * - `locked`: the log can't be shared, and another process has it open.
  * - `newer-schema`: the storage was written by a newer version, or by another program.
  * - `older-schema`: the storage is in a format that's too old for this version.
- * - `limit-unset`: the default of `maxBytes` or `retentionMs` would delete Events that the log was
- *   told to keep. Set the option.
  * - `oversize`: a file exceeds the limits and couldn't be split, so it's kept for longer.
  * - `closed`: the log or a follower has been closed.
  */
@@ -121,7 +119,6 @@ export type LogErrorCode =
   | 'locked'
   | 'newer-schema'
   | 'older-schema'
-  | 'limit-unset'
   | 'oversize'
   | 'closed';
 

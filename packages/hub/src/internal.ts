@@ -19,7 +19,7 @@ export {
   unknownSessionEnd,
   UPPER_BOUND,
 } from './durable/replay-rules.js';
-export { formatLimit, UnsetLimitError } from './durable/retention.js';
+export { formatLimit } from './durable/retention.js';
 export { withLogErrors } from './errors.js';
 export { assertLog, replayRemaining, splitCursor } from './event-log.js';
 export { FairMap, toKey } from './fair-map.js';

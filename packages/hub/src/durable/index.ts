@@ -5,10 +5,5 @@ export { findWrittenSessions, sessionTakenError } from '../sender.js';
 export { type CommandLog, withoutAnswerText } from '../stored-command.js';
 export { DEFAULT_SENDER } from './batch-queue.js';
 export { holdLease, type Lease, LEASE_MS } from './lease.js';
-export {
-  chooseLimit,
-  DEFAULT_RETENTION_MS,
-  type KnownLimits,
-  type LimitOption,
-} from './retention.js';
+export { chooseLimit, type Deletion, type KnownLimits, type LimitOption } from './retention.js';
 export { type RouterTransport, SharedRouter } from './shared-router.js';
