@@ -35,6 +35,8 @@ export class LogFile {
   readonly #settings: WriterSettings;
   #openFile: OpenFile | undefined;
   #isSynced = true;
+  /** Set once the current `write` has lines in a file, which it may leave before it ends. */
+  #written: { syncFailure?: JsonlWriteError } | undefined;
   /** Reused across writes to avoid allocations. */
   #buffer = Buffer.alloc(0);
   /** The size that the open file must reach before a failed rotation is retried. */
@@ -45,25 +47,14 @@ export class LogFile {
     this.#settings = settings;
   }
 
-  /** Writes lines in batches. Never rejects, but resolves with the lines that failed. */
+  /** Never rejects, but resolves with the lines that failed. They all share one sync. */
   async write(lines: readonly QueuedLine[]): Promise<Failures> {
-    const failures = new Map<QueuedLine, JsonlWriteError>();
-    const failedCalls = new Map<symbol, JsonlWriteError>();
-    for (const batch of splitIntoBatches(lines)) {
-      const linesToWrite: QueuedLine[] = [];
-      for (const line of batch) {
-        // Skip the rest of a failed call, or its Events would be out of order after a retry.
-        const callError = failedCalls.get(line.callId);
-        if (callError === undefined) linesToWrite.push(line);
-        else failures.set(line, callError);
-      }
-      if (linesToWrite.length === 0) continue;
-      for (const [line, error] of await this.#writeBatch(linesToWrite)) {
-        failures.set(line, error);
-        failedCalls.set(line.callId, error);
-      }
-    }
-    return failures;
+    this.#written = undefined;
+    const failures = await this.#writeInBatches(lines);
+    if (this.#settings.fsync !== 'always') return failures;
+    // Sync even after a partial write, because its complete lines count as written.
+    await this.sync().catch(() => undefined);
+    return this.#failUnsynced(lines) ?? failures;
   }
 
   /**
@@ -94,7 +85,9 @@ export class LogFile {
     try {
       await this.#openFile?.file.datasync();
     } catch (error) {
-      throw writeError(error, { path: this.#path, code: 'sync-failed' });
+      const failure = writeError(error, { path: this.#path, code: 'sync-failed' });
+      if (this.#written !== undefined) this.#written.syncFailure = failure;
+      throw failure;
     }
     this.#isSynced = true;
   }
@@ -115,6 +108,31 @@ export class LogFile {
     return this.close().catch((error: unknown) =>
       this.#settings.onError(writeError(error, { path: this.#path })),
     );
+  }
+
+  #failUnsynced(lines: readonly QueuedLine[]): Failures | undefined {
+    const failure = this.#written?.syncFailure;
+    return failure && new Map(lines.map((line) => [line, failure]));
+  }
+
+  async #writeInBatches(lines: readonly QueuedLine[]): Promise<Failures> {
+    const failures = new Map<QueuedLine, JsonlWriteError>();
+    const failedCalls = new Map<symbol, JsonlWriteError>();
+    for (const batch of splitIntoBatches(lines)) {
+      const linesToWrite: QueuedLine[] = [];
+      for (const line of batch) {
+        // Skip the rest of a failed call, or its Events would be out of order after a retry.
+        const callError = failedCalls.get(line.callId);
+        if (callError === undefined) linesToWrite.push(line);
+        else failures.set(line, callError);
+      }
+      if (linesToWrite.length === 0) continue;
+      for (const [line, error] of await this.#writeBatch(linesToWrite)) {
+        failures.set(line, error);
+        failedCalls.set(line.callId, error);
+      }
+    }
+    return failures;
   }
 
   async #writeBatch(lines: readonly QueuedLine[]): Promise<Failures> {
@@ -141,13 +159,6 @@ export class LogFile {
     } catch (error) {
       failure = writeError(error, { path });
     }
-
-    // Sync even after a partial write, because its complete lines count as written.
-    if (this.#settings.fsync === 'always' && writtenEnd > 0) {
-      await this.sync().catch((error: unknown) => {
-        failure = writeError(error, { path });
-      });
-    }
     return failure === undefined ? new Map() : findFailures(lines, failure, writtenEnd);
   }
 
@@ -168,6 +179,7 @@ export class LogFile {
   async #writeFrom({ file }: OpenFile, bytes: Buffer, start: number): Promise<number> {
     const { bytesWritten } = await file.write(bytes.subarray(start));
     this.#isSynced = false;
+    this.#written ??= {};
     return start + bytesWritten;
   }
 
@@ -216,7 +228,7 @@ function* splitIntoBatches(lines: readonly QueuedLine[]): Generator<QueuedLine[]
   yield batch;
 }
 
-/** Returns the lines that end after `writtenEnd`, or all of them if the sync failed. */
+/** Returns the lines that end after `writtenEnd`. */
 function findFailures(
   lines: readonly QueuedLine[],
   error: JsonlWriteError,
@@ -226,7 +238,7 @@ function findFailures(
   let lineEnd = FIRST_LINE_OFFSET;
   for (const line of lines) {
     lineEnd += line.size;
-    if (lineEnd > writtenEnd || error.code === 'sync-failed') failures.set(line, error);
+    if (lineEnd > writtenEnd) failures.set(line, error);
   }
   return failures;
 }

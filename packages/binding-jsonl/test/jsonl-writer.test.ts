@@ -524,6 +524,33 @@ describe('writer and fsync', () => {
       expect(ids(items(path))).toEqual(['b']);
     });
   });
+
+  /** Each of these takes a write of its own. */
+  const large = (id: string) => buildWire({ id, data: { text: 'x'.repeat(200_000) } });
+
+  it('writer syncs once for all calls that were waiting, however large they are', async () => {
+    await withWriter({ fsync: 'always' }, async ({ writer, faults }) => {
+      await Promise.all(['a', 'b', 'c'].map((id) => writer.append(large(id))));
+      expect(faults.syncs).toBe(1);
+    });
+  });
+
+  it('writer rejects a call whose first lines are in a rotated file that could not be synced', async () => {
+    await withWriter(
+      { fsync: 'always', rotateBytes: 300_000 },
+      async ({ writer, faults, errors }) => {
+        // Only the first sync fails.
+        Object.defineProperty(faults.fail, 'sync', {
+          get: () => (errors.length === 0 ? 'EIO' : undefined),
+        });
+        expect(await failureOf(writer.append([large('a'), large('b')]))).toMatchObject({
+          code: 'sync-failed',
+          failed: [0, 1],
+        });
+        await writer.append(buildWire());
+      },
+    );
+  });
 });
 
 it('writer appends without write access to the folder', async () => {
