@@ -15,7 +15,9 @@ export function writeError(error: unknown): LogError {
   const isFull = isDiskFull(own(error, 'cause') ?? error);
   return new LogError('unavailable', errorMessage(error), {
     cause: error,
-    advice: isFull ? 'the disk is full' : "its files can't be written",
+    advice: isFull
+      ? 'the disk is full. Free some space, or keep fewer Events'
+      : "its files can't be written",
   });
 }
 

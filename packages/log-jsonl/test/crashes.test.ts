@@ -46,17 +46,17 @@ async function setupDisk() {
 }
 
 describe('a power failure', () => {
-  it("costs nothing that was acknowledged with fsync: 'always'", async () => {
+  it('costs nothing that was acknowledged', async () => {
     const { open, survivors } = await setupDisk();
-    const log = await open({ fsync: 'always' });
+    const log = await open();
     for (const seq of [0, 1]) await log.append([event(seq)]);
     expect(await survivors()).toEqual([0, 1]);
   });
 
-  it('costs only the last second by default', async () => {
+  it('costs only the last second with fsync: 1000', async () => {
     const clock = fakeClock();
     const { open, survivors } = await setupDisk();
-    const log = await open();
+    const log = await open({ fsync: 1000 });
     for (const seq of [0, 2]) {
       await log.append([event(seq)]);
       await clock.advance(1000);
@@ -69,7 +69,7 @@ describe('a power failure', () => {
   it('costs nothing of a full file, or of a closed log', async () => {
     fakeClock();
     const { open, survivors } = await setupDisk();
-    const log = await open({ maxBytes: 80_000 });
+    const log = await open({ maxBytes: 80_000, fsync: 1000 });
     await log.append([padded(0, 10_000)]);
     await log.append([event(1)]);
     expect(await survivors()).toEqual([0]);

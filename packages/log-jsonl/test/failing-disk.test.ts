@@ -7,9 +7,9 @@ import { withResolvers } from '@aepkit/utils';
 import { expect, it, onTestFinished, vi } from 'vitest';
 
 import type { FileLogOptions } from '../src/index.js';
-import { event, fileMethods, padded, read, setup } from './support.js';
+import { event, fileMethods, padded, range, read, setup } from './support.js';
 
-const REFUSED = { code: 'unavailable', advice: 'the disk is full' };
+const REFUSED = { code: 'unavailable', advice: expect.stringMatching(/^the disk is full. Free/) };
 
 /** As on Linux, a file whose flush has failed has a hole until it's written again. */
 async function setupDisk(options: Partial<FileLogOptions> = {}) {
@@ -36,7 +36,7 @@ async function setupDisk(options: Partial<FileLogOptions> = {}) {
   });
 
   const reported = withResolvers<unknown>();
-  const log = await store.open({ onError: reported.resolve, ...options });
+  const log = await store.open({ fsync: 1000, onError: reported.resolve, ...options });
   return { ...store, clock, disk, log, reported: reported.promise };
 }
 
@@ -52,6 +52,26 @@ it('after a failed flush, even a duplicate is refused until the file is on the d
   disk.isFailing = false;
   expect(await log.append([event(1)])).toEqual(['admitted']);
   expect([await read(log), disk.holes.size]).toEqual([[0, 1], 0]);
+});
+
+it('by default, a batch whose flush fails is refused, and stored once when it is sent again', async () => {
+  const { disk, log, open } = await setupDisk({ fsync: undefined });
+  await log.append([event(0)]);
+  disk.isFailing = true;
+  await expect(log.append([event(1)])).rejects.toMatchObject(REFUSED);
+  expect(await read(log)).toEqual([0]);
+
+  disk.isFailing = false;
+  expect(await log.append([event(1)])).toEqual(['admitted']);
+  await log.close();
+  expect(await read(await open())).toEqual([0, 1]);
+});
+
+it('by default, appends that wait together share one flush', async () => {
+  const { disk, log } = await setupDisk({ fsync: undefined });
+  const before = disk.flushes;
+  await Promise.all(range(0, 50).map((seq) => log.append([padded(seq, 20_000)])));
+  expect(disk.flushes - before).toBe(1);
 });
 
 it('a batch is refused if the file that it would follow fails to flush', async () => {
@@ -78,7 +98,7 @@ it("a restart doesn't forget a failed flush", async () => {
   expect(files().filter((file) => disk.holes.has(statSync(file).ino))).toEqual([]);
 });
 
-it('no append waits for a flush while the disk is sound, nor once it has recovered', async () => {
+it('with an interval, no append waits for a flush while the disk is sound, nor once it has recovered', async () => {
   const { clock, disk, log, reported } = await setupDisk();
   async function countFlushes(seq: number): Promise<number> {
     const before = disk.flushes;

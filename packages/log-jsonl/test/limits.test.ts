@@ -1,6 +1,6 @@
-import fs, { cpSync, promises, readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
+import fs, { cpSync, promises, readdirSync, readFileSync, statSync } from 'node:fs';
 import type { FileHandle } from 'node:fs/promises';
-import { basename, join } from 'node:path';
+import { join } from 'node:path';
 import { Writable } from 'node:stream';
 
 import { JsonlWriter } from '@aepkit/binding-jsonl/writer';
@@ -8,7 +8,7 @@ import { fakeClock } from '@aepkit/testkit/fake-clock';
 import { replaceBuiltins } from '@aepkit/testkit/system';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 
-import type { FileLog, FileLogOptions } from '../src/index.js';
+import type { Deletion, FileLog, FileLogOptions } from '../src/index.js';
 import { event, fileMethods, padded, range, read, readAll, sender, setup } from './support.js';
 
 const HOUR_MS = 3_600_000;
@@ -51,12 +51,15 @@ function fillDiskOnce(): void {
 describe('a lower size limit', () => {
   it('deletes only what exceeds it, even in a single file, and says so', async () => {
     const { open, cursors, size } = await setupLargeFile();
-    const onWarning = vi.fn();
-    const log = await open({ maxBytes: 80_000, onWarning });
+    const [onWarning, onDelete] = [vi.fn(), vi.fn()];
+    const log = await open({ maxBytes: 80_000, onWarning, onDelete });
     expect(await read(log)).toEqual(['gap', ...range(5, 12)]);
     expect(size()).toBeLessThan(80_000);
+    expect(onDelete.mock.calls).toEqual([
+      [{ reason: 'bytes', events: 5, bytes: expect.closeTo(53_000, -4) }],
+    ]);
     expect(onWarning.mock.calls).toEqual([
-      ['deleted 5 old Events, to keep at most 0.1 MB'],
+      ['deleting Events beyond 0.1 MB. The log had no limit'],
       [expect.stringContaining('rebuilding the index of 7 log files (0.1 MB)')],
     ]);
     expect(await log.resolveCursor(cursors[9]!)).toEqual({ offset: 10, hasGap: false });
@@ -74,9 +77,9 @@ describe('a lower size limit', () => {
 
   it('splits a piece again when it is lowered further', async () => {
     const { open } = await setupLargeFile();
-    const onWarning = vi.fn();
-    await (await open({ maxBytes: 300_000, onWarning })).close();
-    expect(onWarning).not.toHaveBeenCalledWith(expect.stringContaining('deleted'));
+    const onDelete = vi.fn();
+    await (await open({ maxBytes: 300_000, onDelete })).close();
+    expect(onDelete).not.toHaveBeenCalled();
     expect(await read(await open({ maxBytes: 75_000 }))).toEqual(['gap', ...range(6, 12)]);
   });
 
@@ -148,48 +151,63 @@ it('a file ends at a fixed size, however high the limit is', async () => {
 });
 
 describe('without a size limit', () => {
-  it.each([2 ** 30, Infinity])(
-    'a log that had %d bytes is refused and left unchanged, until a limit is set',
-    async (maxBytes) => {
-      const { open, path } = await setupLargeFile({ maxBytes });
-      const before = snapshot(path);
-      await expect(open()).rejects.toMatchObject({
-        code: 'limit-unset',
-        message: expect.stringContaining(`Set maxBytes to ${maxBytes}`),
-      });
-      expect(snapshot(path)).toEqual(before);
-      await (await open({ maxBytes: 536_870_912 })).close();
-      expect(await read(await open())).toEqual(range(0, 12));
-    },
-  );
+  it('a log keeps everything, even if it had a limit before', async () => {
+    const { open } = await setup();
+    const limited = await open({ maxBytes: 80_000 });
+    await fill(limited, 0, 4);
+    await limited.close();
+    const report = vi.fn();
+    const log = await open({ onDelete: report, onWarning: report });
+    await fill(log, 4, 12);
+    expect([await read(log), report.mock.calls]).toEqual([range(0, 12), []]);
+  });
 
-  it('a log from before limits were recorded is refused if it exceeds the default by a tenth', async () => {
-    const { open, files, path, size } = await setupLargeFile();
-    const text = readFileSync(files()[0]!, 'utf8');
-    fs.writeFileSync(files()[0]!, text.replace(/,"aepkit.bookmarks":\{"aepkit.maxBytes.*?\}/, ''));
-    rmSync(join(path, 'index'), { recursive: true });
-    const atTolerance = Math.ceil(size() / 1.1);
-    await expect(open({ defaultMaxBytes: atTolerance - 1 })).rejects.toThrow(
-      /holds 0.1 MB of Events.*Set maxBytes/,
+  it('a log records that it has none, so that a later limit is announced', async () => {
+    const { open } = await setupLargeFile();
+    const onWarning = vi.fn();
+    await open({ maxBytes: 2e9, onWarning });
+    expect(onWarning).toHaveBeenCalledWith('deleting Events beyond 2000 MB. The log had no limit');
+  });
+});
+
+describe('a size limit', () => {
+  it('reports every Event and byte that it deletes, and no loss as an Event', async () => {
+    const { open, files } = await setup();
+    const deletions: Deletion[] = [];
+    const log = await open({ maxBytes: 80_000, onDelete: (deleted) => deletions.push(deleted) });
+    const sizes = new Map<string, number>();
+    for (const seq of range(0, 12)) {
+      if (seq < 2) await log.missed();
+      await fill(log, seq, seq + 1);
+      for (const file of files()) sizes.set(file, statSync(file).size);
+    }
+    for (const file of files()) sizes.delete(file);
+    expect(await readAll(log)).toEqual(range(5, 12));
+    expect(deletions).toEqual(
+      [...sizes.values()].map((bytes) => ({ reason: 'bytes', bytes, events: 1 })),
     );
-    expect((await read(await open({ defaultMaxBytes: atTolerance }))).at(-1)).toBe(11);
   });
 
-  it('a log that has outgrown its record, as after a restore, is refused too', async () => {
-    const { open, path } = await setupLargeFile();
-    const other = await setup();
-    await (await other.open({ maxBytes: 50_000 })).close();
-    const name = basename(other.files()[0]!).replace('1-', '2-');
-    cpSync(other.files()[0]!, join(path, name));
-    await expect(open({ defaultMaxBytes: 50_000 })).rejects.toThrow('holds 0.1 MB of Events');
+  it('goes on if onDelete throws', async () => {
+    const onDelete = vi
+      .fn()
+      .mockRejectedValueOnce(new Error('a bug'))
+      .mockImplementation(() => {
+        throw new Error('a bug');
+      });
+    const log = await (await setup()).open({ maxBytes: 80_000, onDelete });
+    await fill(log, 0, 12);
+    expect(await read(log)).toEqual(['gap', ...range(5, 12)]);
   });
 
-  it('a limit is still known after the file that first recorded it is gone', async () => {
+  it('is still known after the file that first recorded it is gone', async () => {
     const { open } = await setup();
     const log = await open({ maxBytes: 80_000 });
     await fill(log, 0, 12);
     await log.close();
-    await expect(open({ defaultMaxBytes: 79_000 })).rejects.toMatchObject({ recorded: 80_000 });
+    const onWarning = vi.fn();
+    await open({ maxBytes: 79_000, onWarning });
+    expect(onWarning).toHaveBeenCalledWith(expect.stringContaining('had a limit of 0.1 MB'));
   });
 });
 
@@ -199,7 +217,8 @@ describe('a limit of age', () => {
   it('deletes Events while nothing arrives, never early, and at most an eighth late', async () => {
     const clock = fakeClock();
     const { open, files, path } = await setup();
-    const log = await open(TWO_HOURS);
+    const onDelete = vi.fn();
+    const log = await open({ ...TWO_HOURS, onDelete });
     await log.setBookmark('link', 'kept');
     for (const seq of range(0, 4)) {
       await log.append([event(seq)]);
@@ -221,6 +240,10 @@ describe('a limit of age', () => {
     expect(await after(20)).toEqual([['gap'], []]);
     expect(snapshot(path).join()).not.toContain('"s1"');
     expect(files()).toHaveLength(1);
+    // The empty file that took their place expires too, which isn't worth a report.
+    await after(125);
+    const deleted = [{ reason: 'age', events: 2 }];
+    expect(onDelete.mock.calls).toMatchObject([deleted, deleted]);
 
     expect(await log.append([event(0)], sender('kim'))).toEqual(['admitted']);
     await log.close();
@@ -240,12 +263,10 @@ describe('a limit of age', () => {
       }
       await before.close();
       if (disk === 'is full') fillDiskOnce();
-      const onWarning = vi.fn();
-      const log = await open({ retentionMs: 3 * DAY_MS, onWarning });
+      const onDelete = vi.fn();
+      const log = await open({ retentionMs: 3 * DAY_MS, onDelete });
       expect(await read(log)).toEqual(['gap', 7, 8, 9]);
-      expect(onWarning).toHaveBeenCalledWith(
-        'deleted 7 old Events, to keep at most 537 MB and 3 days',
-      );
+      expect(onDelete.mock.calls).toMatchObject([[{ reason: 'age', events: 7 }]]);
     },
   );
 

@@ -11,8 +11,7 @@ export function fileLog(home: Home): Log {
   return {
     home,
     serve: () => startCollector({ port: 0, data: home.data, subscriptions: true }),
-    // The collector's limit, since it refuses a log that has had a higher one.
-    open: () => openFileLog({ path: home.file('data/events'), maxBytes: 512_000_000 }),
+    open: () => openFileLog({ path: home.file('data/events') }),
   };
 }
 
