@@ -1,11 +1,12 @@
 import type { WireEvent } from '@aepkit/envelope';
 
 import type { Commands } from './contracts.js';
-import type { Sender } from './event-log.js';
+import type { EventLog, Sender } from './event-log.js';
 import { FairMap, toKey } from './fair-map.js';
 import { findWrittenSessions, sessionTakenError } from './sender.js';
 
 type Claims = Pick<Commands, 'findClaimant'>;
+type Log = Pick<EventLog, 'findSender'>;
 
 const MAX_OPEN_SESSIONS = 100_000;
 const MAX_ENDED_SESSIONS = 20_000;
@@ -19,19 +20,28 @@ const MAX_ENDED_SESSIONS = 20_000;
  * claim.
  */
 export class SessionOwners {
+  readonly #log: Log;
   readonly #openSessions: FairMap<string>;
   readonly #endedSessions: FairMap<string>;
 
-  constructor(maxOpen: number = MAX_OPEN_SESSIONS, maxEnded: number = MAX_ENDED_SESSIONS) {
+  constructor(
+    log: Log,
+    maxOpen: number = MAX_OPEN_SESSIONS,
+    maxEnded: number = MAX_ENDED_SESSIONS,
+  ) {
+    this.#log = log;
     this.#openSessions = new FairMap(maxOpen);
     this.#endedSessions = new FairMap(maxEnded);
   }
 
-  /** Returns the owner of a session, or else the sender of a connection that claims it. */
+  /** Returns the owner of a session, or else the sender that claims it or has it in the log. */
   find(session: string, claims?: Claims): string | undefined {
     const key = toKey(session);
     return (
-      this.#openSessions.get(key) ?? this.#endedSessions.get(key) ?? claims?.findClaimant?.(session)
+      this.#openSessions.get(key) ??
+      this.#endedSessions.get(key) ??
+      claims?.findClaimant?.(session) ??
+      this.#log.findSender?.(session)
     );
   }
 

@@ -28,6 +28,22 @@ it.each(['s1', 'long'.repeat(40)])(
   },
 );
 
+it('a session that a log in memory still has keeps its owner, however many have ended since', async () => {
+  const log = memoryLog();
+  const owners = new SessionOwners(log, 1, 1);
+  const sender = (name: string) => ({ name, mayAdopt: false, isExempt: () => false });
+  for (const session of ['first', 'second', 'third']) {
+    const batch = [event(session, { type: 'session.ended' })];
+    owners.admit(batch, sender('ada'));
+    await log.append(batch, sender('ada'));
+  }
+  expect(() => owners.admit([event('first')], sender('kim'))).toThrow(
+    expect.objectContaining(TAKEN),
+  );
+  expect(() => owners.admit([event('first')], sender('ada'))).not.toThrow();
+  expect(() => owners.admit([event('new')], sender('kim'))).not.toThrow();
+});
+
 it('two senders in the same tick are not both first', async () => {
   const hub = createHub();
   const sending = ['ada', 'kim'].map((name) => hub.ingest([event('s1')], from(name)));
@@ -51,7 +67,7 @@ it.each([
   ["its sender's open sessions, if its agent is connected", 'ada', 'progress.status', true],
 ])('an open session keeps its owner in a flood of %s', (_, flooder, type, isClaimed) => {
   const findClaimant = (session: string) => (isClaimed && session === 'live' ? 'ada' : undefined);
-  const owners = new SessionOwners(4, 4);
+  const owners = new SessionOwners({}, 4, 4);
   const sender = (name: string) => ({ name, mayAdopt: false, isExempt: () => false });
   owners.admit([event('live')], sender('ada'));
   for (let index = 0; index < 20; index += 1) {
