@@ -10,7 +10,7 @@ export const relayStore = defineStore({
   settings: {
     ...bufferSettings,
     sessions: integer({
-      default: 1000,
+      defaultText: 'no limit',
       min: 1,
       max: 10_000_000,
       help: 'Maximum number of sessions. The least recently active is evicted first.',

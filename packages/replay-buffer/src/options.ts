@@ -10,7 +10,7 @@ import {
 
 const DEFAULT_LIMITS = {
   perSession: 10_000,
-  maxSessions: 1_000,
+  maxSessions: Infinity,
   maxBytes: /* @__PURE__ */ defaultBufferBytes(),
   chunk: 256,
 };
@@ -28,7 +28,7 @@ export interface ReplayBufferOptions {
   /**
    * Maximum number of sessions, counted per `(source, session)`.
    *
-   * @defaultValue 1_000
+   * @defaultValue Infinity
    */
   readonly maxSessions?: number | undefined;
   /**

@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 
 import { ReplayBuffer } from '../src/index.js';
+import { wire } from './events.js';
 
 it.each([
   ['perSession', 1],
@@ -21,4 +22,13 @@ it('buffer does not change the options of the caller', () => {
   const options = Object.freeze({ perSession: 3 });
   new ReplayBuffer(options);
   expect(options).toEqual({ perSession: 3 });
+});
+
+it('buffer limits sessions only if asked to', () => {
+  const buffers = [new ReplayBuffer(), new ReplayBuffer({ maxSessions: 1000 })];
+  for (let index = 0; index < 1500; index += 1) {
+    const event = wire({ session: `s${index}` });
+    for (const buffer of buffers) buffer.admit(event);
+  }
+  expect(buffers.map((buffer) => buffer.stats().sessions)).toEqual([1500, 1000]);
 });
