@@ -1,4 +1,5 @@
 import type { EventLog } from '@aepkit/hub';
+import type { Deletion } from '@aepkit/hub/durable';
 
 /** The collector's settings that apply to any log. */
 export interface LogOptions {
@@ -13,15 +14,14 @@ export interface LogOptions {
   readonly buffer: number;
   /** Maximum memory for buffered Events: `buffer-bytes`. */
   readonly bufferBytes: number;
-  /**
-   * How long to keep Events: `store-days`. If it isn't set, keep 7 days, but refuse to open a log
-   * that was told to keep more. `chooseLimit` from `@aepkit/hub/durable` applies that rule.
-   */
+  /** How long to keep Events: `store-days`. If it isn't set, keep them all. */
   readonly retentionMs: number | undefined;
   /** Logs a failure in the background, which the log is going to retry. */
   readonly onError: (error: unknown) => void;
   /** Logs advice for the operator. */
   readonly onWarning: (message: string) => void;
+  /** Logs what a limit has deleted. Call it as often as you like, since the collector sums it up. */
+  readonly onDelete: (deleted: Deletion) => void;
 }
 
 /** An open log. If it's shared, the collector's health checks call its `sync`. */
