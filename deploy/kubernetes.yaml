@@ -64,8 +64,9 @@ spec:
           livenessProbe:
             httpGet: { path: /livez, port: http }
             timeoutSeconds: 6
+          # /readyz fails while the disk is full, which would cut readers off from the only pod.
           readinessProbe:
-            httpGet: { path: /readyz, port: http }
+            httpGet: { path: /healthz, port: http }
             timeoutSeconds: 6
           resources:
             requests: { cpu: 250m }

@@ -1,8 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 
-import { choice, integer, string, type Values } from '@aepkit/config';
-import { BUFFER_BYTES, bufferSettings, dataSettings } from '@aepkit/config/internal';
-import type { UnsetLimitError } from '@aepkit/hub/internal';
+import { integer, string, type Values } from '@aepkit/config';
+import { BUFFER_BYTES, bufferSettings, dataSettings, SYNCHRONOUS } from '@aepkit/config/internal';
 import type { Plugin } from '@aepkit/plugin';
 import { own } from '@aepkit/utils';
 
@@ -10,11 +9,9 @@ const MB = 1_000_000;
 const DAY_MS = 86_400_000;
 const MAX_DAYS = 36_500;
 const MAX_MB = 1_000_000_000;
-export const DEFAULT_MAX_BYTES = 512 * MB;
 
-/** The limits have no default here, since a store has to tell one from a value that was set. */
 export const settings = {
-  data: dataSettings.data,
+  ...dataSettings,
   store: string({
     connectionString: true,
     help: 'Where Events go: a folder, or a URL that several collectors can share, such as `postgres://aepkit@db.example/aepkit`. Plugins add schemes, such as `nats://`. The fallback is `events` in the data folder.',
@@ -23,24 +20,20 @@ export const settings = {
     help: 'File containing the password for a `store` URL. PostgreSQL falls back to the one in the URL, and then to `PGPASSWORD`.',
   }),
   'store-days': integer({
-    defaultText: 'no limit for a folder, otherwise 7',
+    defaultText: 'no limit',
     min: 1,
     max: MAX_DAYS,
     unit: 'days',
-    help: 'How long the store keeps Events. Once you raise it above the default, every start needs it.',
+    help: 'How long the store keeps Events.',
   }),
   'store-mb': integer({
-    defaultText: '512',
+    defaultText: 'no limit',
     min: 1,
     max: MAX_MB,
     unit: 'MB',
-    help: 'Size limit for a folder store, which deletes its oldest Events first. Once you raise it above the default, every start needs it.',
+    help: 'Size limit for a folder store, which deletes its oldest Events first.',
   }),
-  synchronous: choice({
-    values: ['normal', 'full'],
-    default: 'normal',
-    help: 'Durability of a folder store: `normal` survives a process crash, `full` a power failure.',
-  }),
+  synchronous: SYNCHRONOUS,
   buffer: bufferSettings.buffer,
   'buffer-bytes': integer({
     ...BUFFER_BYTES,
@@ -65,10 +58,11 @@ export function rejectUnused(
   plugins: readonly Plugin[],
   chosen?: Plugin,
 ): void {
-  const { 'store-password-file': password, 'store-mb': mb, synchronous } = settings;
+  const { 'store-password-file': password, 'store-mb': mb, 'min-free-mb': minFree } = settings;
+  const forFolders = { 'store-mb': mb, 'min-free-mb': minFree, synchronous: SYNCHRONOUS };
   const otherStores = plugins.filter((each) => each !== chosen && isOnlyAStore(each));
   const unused = [
-    chosen === undefined ? { 'store-password-file': password } : { 'store-mb': mb, synchronous },
+    chosen === undefined ? { 'store-password-file': password } : forFolders,
     ...otherStores.map((plugin) => plugin.settings ?? {}),
   ];
   for (const [key, setting] of unused.flatMap((table) => Object.entries(table))) {
@@ -83,22 +77,4 @@ function isOnlyAStore(plugin: Plugin): boolean {
 
 export function unusedError(key: string, kind = 'folder'): Error {
   return new Error(`${key} has no effect on a ${kind} store. Remove it, or change --store`);
-}
-
-/** Names our settings, where a log's error names its options. */
-export function describeError(error: Error): string {
-  if (!isUnsetLimit(error)) return error.message;
-  const { option, recorded, problem } = error;
-  const [key, unit, max] =
-    option === 'maxBytes' ? ['store-mb', MB, MAX_MB] : ['store-days', DAY_MS, MAX_DAYS];
-  const remedy =
-    recorded === undefined
-      ? `set --${key} to its previous value`
-      : `start with --${key} ${Math.min(Math.ceil(recorded / unit), max)}`;
-  return `${problem}. To keep them, ${remedy}. A lower value deletes them`;
-}
-
-/** A plugin's log may have its own copy of the class. */
-function isUnsetLimit(error: Error): error is UnsetLimitError {
-  return own(error, 'code') === 'limit-unset';
 }

@@ -14,7 +14,7 @@ it('aep-collector replays what it acknowledged before kill -9', async () => {
   const launch = () => launchBin(['--port', '0', '--local-read=full'], { HOME: home.path });
   const first = launch();
   const [, url = '', summary] = await first.output(READY);
-  expect(summary).toContain(`keeping the newest 512 MB of Events in ${home.path}`);
+  expect(summary).toContain(`keeping all Events in ${home.path}`);
   const body = await readFile(EXAMPLES, 'utf8');
   const headers = { 'aep-version': '0.1', 'content-type': 'application/x-ndjson' };
   expect((await fetch(`${url}/events`, { method: 'POST', headers, body })).status).toBe(202);

@@ -18,9 +18,7 @@ it('a collector stores Events in its data folder by default, and says so', async
   await using dir = await tempDir();
   const events = buildSession(3);
   const first = await start({ data: dir.path });
-  expect(first.describe()).toEqual([
-    `keeping the newest 512 MB of Events in ${dir.file('events')}`,
-  ]);
+  expect(first.describe()).toEqual([`keeping all Events in ${dir.file('events')}`]);
   expect(await post(first.url, events)).toBe(202);
   await first.close();
 

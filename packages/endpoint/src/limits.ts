@@ -13,6 +13,7 @@ import { BoundedMap, heapLimit, own, systemTimers, within } from '@aepkit/utils'
 import { freeBytes } from '@aepkit/utils/files';
 import { type RouteError } from '@aepkit/utils/http';
 
+import type { OpenStore } from './definition.js';
 import { httpError } from './http-statuses.js';
 import type { ReloadedValues } from './reloaded-settings.js';
 
@@ -104,6 +105,8 @@ function rateLimited(retryAfterSeconds: number): RouteError {
   );
 }
 
+type WatchedStore = Pick<OpenStore, 'folder' | 'sizeSetting'>;
+
 /**
  * Watches disk and memory, so that the endpoint rejects Events before a write fails, the heap runs
  * out or the system kills the process. Senders keep rejected Events.
@@ -115,16 +118,15 @@ export class Watermarks {
   freeBytes: number | undefined;
   /** The process's memory use, excluding mapped files on Linux. */
   memoryBytes = 0;
-  readonly #folder: string | undefined;
+  readonly #store: WatchedStore;
   readonly #reloaded: () => ReloadedValues;
   readonly #logger: Logger;
   readonly #defaultMemoryBytes =
     MEMORY_SHARE * Math.min(totalmem(), process.constrainedMemory() || Infinity);
   #lastGcAt = -Infinity;
 
-  /** @param folder the store's folder, if it has one */
-  constructor(folder: string | undefined, reloaded: () => ReloadedValues, logger: Logger) {
-    this.#folder = folder;
+  constructor(store: WatchedStore, reloaded: () => ReloadedValues, logger: Logger) {
+    this.#store = store;
     this.#reloaded = reloaded;
     this.#logger = logger;
   }
@@ -132,10 +134,12 @@ export class Watermarks {
   /** Updates {@link Watermarks.problem}, and logs a change. Never rejects. */
   async measure(): Promise<void> {
     const { 'min-free-mb': minFreeMb = 0 } = this.#reloaded();
-    this.freeBytes = this.#folder === undefined ? undefined : await freeBytes(this.#folder);
+    const { folder, sizeSetting } = this.#store;
+    this.freeBytes = folder === undefined ? undefined : await freeBytes(folder);
     let problem = await this.#findMemoryProblem();
     if ((this.freeBytes ?? Infinity) < minFreeMb * MB) {
-      problem = 'the disk is almost full. Free some space, or lower min-free-mb';
+      const limit = sizeSetting === undefined ? '' : ` delete old Events with ${sizeSetting},`;
+      problem = `the disk is almost full. Free some space,${limit} or lower min-free-mb`;
     }
     if (problem === this.problem) return;
     this.problem = problem;

@@ -159,7 +159,7 @@ export function sqlLimit(limit: number, min = 0): number {
 
 export function openWriter({
   path,
-  synchronous = 'NORMAL',
+  synchronous = 'FULL',
   maxBytes = Infinity,
 }: HistoryOptions): Database {
   const db = new Database(path, { timeout: BUSY_TIMEOUT_MS });

@@ -16,10 +16,10 @@ export interface HistoryOptions {
    */
   readonly buffer?: number;
   /**
-   * With `NORMAL`, acknowledged Events survive a process crash. With `FULL`, they also survive a
-   * power failure, at the cost of an fsync per commit.
+   * With `FULL`, acknowledged Events survive a power failure, at the cost of an fsync per commit.
+   * With `NORMAL`, they only survive a process crash.
    *
-   * @defaultValue `NORMAL`
+   * @defaultValue `FULL`
    */
   readonly synchronous?: 'NORMAL' | 'FULL';
   /**
@@ -36,7 +36,7 @@ export type ResolvedOptions = Required<HistoryOptions>;
 
 /** Validates the options and applies defaults. */
 export function resolveOptions(options: HistoryOptions): ResolvedOptions {
-  const { path, synchronous = 'NORMAL', maxBytes = Infinity, pageSizes = PAGE_SIZES } = options;
+  const { path, synchronous = 'FULL', maxBytes = Infinity, pageSizes = PAGE_SIZES } = options;
   // SQLite treats an empty path or `:memory:` as a temporary database, and a `file:` URI or an
   // embedded NUL would open a different file.
   if (
