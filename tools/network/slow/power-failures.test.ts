@@ -13,8 +13,8 @@ import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { AEP, token } from '../test/integration/cluster.js';
 
 const SLOW = { timeout: 120_000 };
-/** XFS needs at least 300 MB. The image is sparse. */
-const DISK_BYTES = 320 * 1024 ** 2;
+/** XFS needs at least 300 MB, and a server wants 200 MB free. The image is sparse. */
+const DISK_BYTES = 512 * 1024 ** 2;
 const BOOT = `mount -o loop "$1" "$2" && mount --bind "$3" /proc/sys/kernel/random/boot_id &&
   findmnt -no SOURCE "$2" && exec cat`;
 
@@ -67,8 +67,8 @@ async function createMachine(fileSystem: string) {
     aep,
     /** Flushes everything, as if it had happened long ago. */
     settle: () => run('sync', '--file-system', disk).exit,
-    async serve(...flags: string[]) {
-      const server = aep('collector', '--port', '0', ...flags);
+    async serve(command = 'collector', ...flags: string[]) {
+      const server = aep(command, '--port', '0', ...flags);
       const [, url = ''] = await server.output(/ready at (http:[/\d.:]+)/);
       return { url, stop: () => server.stop() };
     },
@@ -87,13 +87,19 @@ async function createMachine(fileSystem: string) {
   };
 }
 
-async function post(url: string, seqs: readonly number[], bearer = token): Promise<number> {
+async function post(
+  url: string,
+  seqs: readonly number[],
+  { bearer = token, session = 's1' } = {},
+): Promise<number> {
   const headers = {
     authorization: `Bearer ${bearer}`,
     'aep-version': '0.1',
     'content-type': 'application/x-ndjson',
   };
-  const body = seqs.map((seq) => `${buildWire({ id: `e${seq}`, seq }).json}\n`).join('');
+  const body = seqs
+    .map((seq) => `${buildWire({ id: `${session}-${seq}`, session, seq }).json}\n`)
+    .join('');
   const response = await fetch(`${url}/events`, { method: 'POST', headers, body });
   await response.body?.cancel();
   return response.status;
@@ -122,12 +128,13 @@ function createConsumer() {
 describe.each(['ext4', 'xfs'])('a power failure on %s', (fileSystem) => {
   const sent = Array.from({ length: 100 }, (_, index) => index + 1);
   const last = sent.length + 1;
+  const normal = ['collector', '--synchronous', 'normal'];
 
   /** Returns what a consumer gets that was behind at the cut, and resumes after the restart. */
-  async function resumeAfterCut(synchronous: string, { isStopped = false } = {}) {
+  async function resumeAfterCut(words: readonly string[], { isStopped = false } = {}) {
     const machine = await createMachine(fileSystem);
     vi.stubEnv('AEP_TOKEN', token);
-    const serve = () => machine.serve('--synchronous', synchronous);
+    const serve = () => machine.serve(...words);
     const resume = createConsumer();
     const before = await serve();
     await post(before.url, [0]);
@@ -142,17 +149,46 @@ describe.each(['ext4', 'xfs'])('a power failure on %s', (fileSystem) => {
     return await resume(after.url);
   }
 
-  it('costs only the newest Events by default, and gives a gap', SLOW, async () => {
-    const got = await resumeAfterCut('normal');
+  it('costs only the newest Events with --synchronous normal, and gives a gap', SLOW, async () => {
+    const got = await resumeAfterCut(normal);
     expect(got).toEqual({ seqs: [...sent.slice(0, got.seqs.length - 1), last], gaps: 1 });
   });
 
-  it('costs nothing with --synchronous full, and gives no gap', SLOW, async () => {
-    expect(await resumeAfterCut('full')).toEqual({ seqs: [...sent, last], gaps: 0 });
+  describe.each(['collector', 'monitor'])('under a %s with its defaults', (command) => {
+    it('costs nothing, and gives no gap', SLOW, async () => {
+      expect(await resumeAfterCut([command])).toEqual({ seqs: [...sent, last], gaps: 0 });
+    });
+
+    it(
+      'costs no acknowledged Event of a new data folder while many senders are busy',
+      SLOW,
+      async () => {
+        const machine = await createMachine(fileSystem);
+        vi.stubEnv('AEP_TOKEN', token);
+        const { url } = await machine.serve(command);
+        const acknowledged: string[] = [];
+        const senders = Array.from({ length: 16 }, async (_, index) => {
+          const session = `s${index}`;
+          for (let seq = 0; (await post(url, [seq], { session }).catch(() => 0)) === 202; seq++) {
+            acknowledged.push(`${session}-${seq}`);
+          }
+        });
+        await vi.waitUntil(() => acknowledged.length >= 300, { timeout: 60_000, interval: 5 });
+        await machine.cutPower();
+        await Promise.all(senders);
+
+        await using client = connect((await machine.serve(command)).url, { token });
+        const missing = new Set(acknowledged);
+        for await (const item of client.subscribe({ from: 'all', live: false }).items()) {
+          if (item.type === 'event') missing.delete(item.event.id);
+        }
+        expect([...missing]).toEqual([]);
+      },
+    );
   });
 
   it('costs nothing right after a clean stop, and gives no gap', SLOW, async () => {
-    const got = await resumeAfterCut('normal', { isStopped: true });
+    const got = await resumeAfterCut(normal, { isStopped: true });
     expect(got).toEqual({ seqs: [...sent, last], gaps: 0 });
   });
 
@@ -170,7 +206,10 @@ describe.each(['ext4', 'xfs'])('a power failure on %s', (fileSystem) => {
 
     await machine.cutPower();
     const { url } = await machine.serve();
-    expect([await post(url, [0], leaked), await post(url, [0], other)]).toEqual([401, 202]);
+    expect([
+      await post(url, [0], { bearer: leaked }),
+      await post(url, [0], { bearer: other }),
+    ]).toEqual([401, 202]);
     await access('revoke', 'token', 'other');
   });
 });
