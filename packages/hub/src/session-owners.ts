@@ -3,10 +3,11 @@ import type { WireEvent } from '@aepkit/envelope';
 import type { Commands } from './contracts.js';
 import type { EventLog, Sender } from './event-log.js';
 import { FairMap, toKey } from './fair-map.js';
+import type { MemoryLog } from './memory-log.js';
 import { findWrittenSessions, sessionTakenError } from './sender.js';
 
 type Claims = Pick<Commands, 'findClaimant'>;
-type Log = Pick<EventLog, 'findSender'>;
+type Log = EventLog & Pick<MemoryLog, 'findSender'>;
 
 const MAX_OPEN_SESSIONS = 100_000;
 const MAX_ENDED_SESSIONS = 20_000;

@@ -67,7 +67,7 @@ it.each([
   ["its sender's open sessions, if its agent is connected", 'ada', 'progress.status', true],
 ])('an open session keeps its owner in a flood of %s', (_, flooder, type, isClaimed) => {
   const findClaimant = (session: string) => (isClaimed && session === 'live' ? 'ada' : undefined);
-  const owners = new SessionOwners({}, 4, 4);
+  const owners = new SessionOwners(memoryLog(), 4, 4);
   const sender = (name: string) => ({ name, mayAdopt: false, isExempt: () => false });
   owners.admit([event('live')], sender('ada'));
   for (let index = 0; index < 20; index += 1) {
