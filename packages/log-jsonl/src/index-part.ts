@@ -5,6 +5,7 @@ import {
   type AepEvent,
   comparePositions,
   dedupeKey,
+  type SeqPosition,
   type Severity,
   severityOf,
 } from '@aepkit/envelope';
@@ -56,7 +57,7 @@ export function keyOfEvent(event: AepEvent): string {
 }
 
 /**
- * The index of one log file. It depends on nothing but that file, so it stays right whichever
+ * The index of one log file. Its rows depend on nothing but that file, so they stay right whichever
  * others are deleted or restored.
  */
 export class Part {
@@ -107,6 +108,12 @@ export class Part {
 
   add(batch: LocatedBatch): void {
     if (this.#entries instanceof Entries) addBatch(this.#entries, batch);
+  }
+
+  /** Notes how far a session had come when it first wrote to this part. */
+  setEarlierPeak(session: string, peak: SeqPosition): void {
+    if (this.#entries instanceof Entries)
+      this.#entries.ensure(keyOfSession(session)).earlierPeak = peak;
   }
 
   mayHave(key: string, keyHash: KeyHash = hashKey(key)): boolean {

@@ -81,18 +81,21 @@ async function findResent(
   const { index, buffer } = contents;
   const resent = new Set<WireEvent>();
   const suspects = new Map<string, WireEvent[]>();
+  const unpositioned: WireEvent[] = [];
   for (const wire of events) {
     const position = positionOf(wire.event);
     if (buffer.has(wire)) {
       resent.add(wire);
     } else if (position === undefined) {
-      const mayBeStored = index.partsWith(keyOfEvent(wire.event)).length > 0;
-      if (mayBeStored && (await findOriginal(contents, wire)) !== undefined) resent.add(wire);
+      unpositioned.push(wire);
     } else if (!isAbovePeak(position, heads.get(position.session))) {
       const list = suspects.get(position.session) ?? [];
       suspects.set(position.session, list);
       list.push(wire);
     }
+  }
+  for (const wire of index.selectStored(unpositioned, ({ event }) => keyOfEvent(event))) {
+    if ((await findOriginal(contents, wire)) !== undefined) resent.add(wire);
   }
   for (const [session, wires] of suspects) {
     for await (const wire of findInSession(index, session, wires)) resent.add(wire);

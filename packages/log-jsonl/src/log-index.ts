@@ -111,6 +111,20 @@ export class LogIndex {
     return this.parts.filter((part) => part.mayHave(key, hash));
   }
 
+  /** Returns the items whose key any part may have, without reading the disk. */
+  selectStored<T>(items: readonly T[], toIndexKey: (item: T) => string): Set<T> {
+    const lookups = items.map((item) => {
+      const key = toIndexKey(item);
+      return { item, key, hash: hashKey(key) };
+    });
+    const stored = new Set<T>();
+    // Part by part, since that's several times faster once the filters outgrow the CPU's cache.
+    for (const part of this.parts) {
+      for (const { item, key, hash } of lookups) if (part.mayHave(key, hash)) stored.add(item);
+    }
+    return stored;
+  }
+
   /**
    * Yields a key's entries, oldest first. Those without a seq in `seqs` may be left out, and one
    * that's already `known` isn't read again.
@@ -143,13 +157,17 @@ export class LogIndex {
   /** Returns the heads of the sessions that have one. It must not overlap with `add`. */
   async loadHeads(sessions: Iterable<string>): Promise<Map<string, Head>> {
     const heads = new Map<string, Head>();
+    const uncached: string[] = [];
     for (const session of sessions) {
-      let head = this.#cachedHead(session);
-      if (head === undefined && this.partsWith(keyOfSession(session)).length > 0) {
-        head = await this.#readHead(session);
-        if (head !== undefined) this.#heads.set(toKey(session), head);
-      }
-      if (head !== undefined) heads.set(session, head);
+      const head = this.#cachedHead(session);
+      if (head === undefined) uncached.push(session);
+      else heads.set(session, head);
+    }
+    for (const session of this.selectStored(uncached, keyOfSession)) {
+      const head = await this.#readHead(session);
+      if (head === undefined) continue;
+      this.#heads.set(toKey(session), head);
+      heads.set(session, head);
     }
     return heads;
   }
@@ -189,14 +207,21 @@ export class LogIndex {
     return head?.part.isExpired === false ? head : undefined;
   }
 
+  /** Reads backwards, so that a long session's first commit doesn't wait for all of its history. */
   async #readHead(session: string): Promise<Head | undefined> {
-    let head: Head | undefined;
+    const key = keyOfSession(session);
+    let latest: Omit<Head, 'peak'> | undefined;
     let peak = { epoch: NONE, seq: NONE };
-    for await (const { part, entry } of this.find(keyOfSession(session))) {
+    for (const part of this.partsWith(key).toReversed()) {
+      const entry = await part.find(key);
+      if (entry === undefined || part.isExpired) continue;
       for (const { epoch, seq } of part.rowsOf(entry)) peak = higher(peak, { epoch, seq });
-      if (entry.sender !== undefined) head = { owner: entry.sender, peak, part };
+      if (entry.sender !== undefined) latest ??= { owner: entry.sender, part };
+      if (entry.earlierPeak === undefined) continue;
+      peak = higher(peak, entry.earlierPeak);
+      break;
     }
-    return head;
+    return latest && { ...latest, peak };
   }
 
   #updateHeads({ lines, sender }: LocatedBatch, part: Part): void {
@@ -208,6 +233,7 @@ export class LogIndex {
       if (session !== lastSession) head = this.#heads.get(toKey(session));
       lastSession = session;
       if (head === undefined) continue;
+      if (head.part !== part) part.setEarlierPeak(session, head.peak);
       head.owner = sender;
       head.peak = higher(head.peak, { epoch, seq });
       head.part = part;

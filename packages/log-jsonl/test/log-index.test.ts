@@ -16,7 +16,7 @@ import type { Replayed, ReplayFrom } from '@aepkit/hub';
 import { replayRemaining } from '@aepkit/hub/internal';
 import { needs } from '@aepkit/testkit/system';
 import { withResolvers } from '@aepkit/utils';
-import { expect, it, onTestFinished, vi } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 
 import type { FileLog } from '../src/index.js';
 import { IndexFile } from '../src/index-file.js';
@@ -338,7 +338,10 @@ it.each<[string, (file: string) => void]>([
   ['has a damaged page', flipByte(-6)],
 ])('an index file that %s is rebuilt, at the start or while the log is open', async (_, damage) => {
   const { open, indexFiles } = await spread();
-  const readIndex = () => indexFiles().map((file) => readFileSync(file, 'latin1'));
+  // A rebuilt entry has no `earlierPeak`, which changes its page's size and checksums.
+  const ignored = /^.{8}|,"earlierPeak":\{.*?\}|"size":\d+,"checksum":\d+/gs;
+  const readIndex = () =>
+    indexFiles().map((file) => readFileSync(file, 'latin1').replace(ignored, ''));
   const intact = readIndex();
   indexFiles().forEach(damage);
   const log = await open(UNCACHED);
@@ -428,4 +431,32 @@ it('a filter has all of its keys, and hardly any others', () => {
   expect(keys.every(includes)).toBe(true);
   const others = range(10_000, 210_000).filter((number) => includes(`session-${number}`));
   expect(others.length).toBeLessThan(10);
+});
+
+describe('after a restart, a session that spans many files', () => {
+  const SMALL = { pageSizes: { maxFileBytes: 1 }, bufferBytes: 1 };
+
+  it('takes its next Event after one look at the index', async () => {
+    const { open } = await setup();
+    const before = await open(SMALL);
+    for (const seq of range(0, 8)) await before.append([event(seq)], sender('ada'));
+    await before.close();
+    const log = await open(SMALL);
+    using find = vi.spyOn(IndexFile.prototype, 'find');
+    expect(await log.append([event(8)], sender('ada'))).toEqual(['admitted']);
+    expect(find).toHaveBeenCalledOnce();
+    expect(await log.findOwner('s1')).toBe('ada');
+  });
+
+  it.each(['kept', 'rebuilt'])(
+    'recognizes a resend that is above all later Events, if its index is %s',
+    async (state) => {
+      const { open, path } = await setup();
+      const before = await open(SMALL);
+      for (const seq of [9, 1, 2, 3]) await before.append([event(seq)]);
+      await before.close();
+      if (state === 'rebuilt') rmSync(join(path, 'index'), { recursive: true });
+      expect(await (await open(SMALL)).append([event(9)])).toEqual(['duplicate']);
+    },
+  );
 });
