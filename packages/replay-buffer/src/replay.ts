@@ -68,11 +68,11 @@ export class Replay {
    * Yields Events session by session, in position order. Each session is only checked for a gap
    * when its turn comes, so the marker also covers Events evicted earlier in the replay.
    *
-   * @param starts the position to resume after in each session, or `undefined` to replay all of it
+   * @param starts the position to resume after in each session. Without one, it's replayed whole
    */
-  *bySession(starts: ReadonlyMap<string, SeqPosition | undefined>): Chunks {
-    for (const [session, after] of starts) {
-      if (this.#isWanted(session)) yield* this.#replaySession(session, after);
+  *bySession(sessions: Iterable<string>, starts?: ReadonlyMap<string, SeqPosition>): Chunks {
+    for (const session of sessions) {
+      if (this.#isWanted(session)) yield* this.#replaySession(session, starts?.get(session));
       else this.#steps.push({ type: 'session-end', session });
       if (this.#isChunkFull()) yield this.#takeChunk();
     }
