@@ -12,7 +12,8 @@ import {
 
 const logWith = (members: object): EventLog => ({ ...memoryLog(), ...members });
 
-const REQUIRED = Object.keys(memoryLog()).filter((name) => name !== 'close');
+const OPTIONAL = ['close', 'findSender'];
+const REQUIRED = Object.keys(memoryLog()).filter((name) => !OPTIONAL.includes(name));
 
 it.each(REQUIRED)('a log without %s is refused by name', (name) => {
   const log = logWith({ [name]: undefined });
