@@ -46,7 +46,8 @@ const SEARCHES = [
 const startCollector = (folder, variables) =>
   startProgram('collector', {
     AEP_STORE: folder,
-    AEP_STORE_MB: '4000',
+    // The programs that it's compared with don't wait for the disk either.
+    AEP_SYNCHRONOUS: 'normal',
     AEP_LOCAL_READ: 'full',
     ...variables,
   });
