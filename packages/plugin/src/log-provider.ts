@@ -20,7 +20,7 @@ export interface LogOptions {
   readonly onError: (error: unknown) => void;
   /** Logs advice for the operator. */
   readonly onWarning: (message: string) => void;
-  /** Logs what a limit has deleted. Call it as often as you like, since the collector sums it up. */
+  /** Logs what a limit has deleted. Call it each time, since the collector sums it up. */
   readonly onDelete: (deleted: Deletion) => void;
 }
 
