@@ -14,8 +14,9 @@ function setup() {
 it('the first deletion is logged at once, and later ones once a minute for each limit', async () => {
   const clock = fakeClock();
   const { deletions, takeLines } = setup();
-  for (let count = 0; count < 100; count++)
+  for (let count = 0; count < 100; count++) {
     deletions.add({ reason: 'bytes', events: 1, bytes: 10 });
+  }
   deletions.add({ reason: 'age' });
   expect(takeLines()).toEqual([
     [{ bytes: 10 }, "deleted 1 old Event under the store's size limit"],

@@ -23,8 +23,9 @@ export interface HealthSources {
 export async function findProblem(sources: HealthSources): Promise<string | undefined> {
   const { hub, store, watermarks } = sources;
   if (hub.problem !== undefined) return hub.problem;
-  if ((watermarks.freeBytes ?? Infinity) < FULL_DISK_BYTES)
+  if ((watermarks.freeBytes ?? Infinity) < FULL_DISK_BYTES) {
     return 'the disk is full. Free some space';
+  }
   if (store.checkHealth === undefined) return undefined;
   try {
     const check = store.checkHealth().then(() => true);

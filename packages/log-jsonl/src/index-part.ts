@@ -112,8 +112,9 @@ export class Part {
 
   /** Notes how far a session had come when it first wrote to this part. */
   setEarlierPeak(session: string, peak: SeqPosition): void {
-    if (this.#entries instanceof Entries)
+    if (this.#entries instanceof Entries) {
       this.#entries.ensure(keyOfSession(session)).earlierPeak = peak;
+    }
   }
 
   mayHave(key: string, keyHash: KeyHash = hashKey(key)): boolean {
