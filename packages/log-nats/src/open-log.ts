@@ -26,6 +26,7 @@ const OPTIONS: OptionNames<NatsLogOptions> = {
   windowBytes: true,
   buffer: true,
   bufferBytes: true,
+  onDelete: true,
   onError: true,
   onWarning: true,
   retentionMs: true,
@@ -52,9 +53,8 @@ interface Bookmark {
  * Opens a log on NATS, creating its streams if they're missing. Any number of processes can share
  * it. A replicated stream needs NATS 2.10.27 or later, and a single server 2.9.
  *
- * @throws `LogError` `unavailable` if NATS fails or is too old, `newer-schema` if the stream
- * belongs to another program or a newer version, or `limit-unset` if `retentionMs` isn't set, and
- * the stream has more than the default.
+ * @throws `LogError` `unavailable` if NATS fails or is too old, or `newer-schema` if the stream
+ * belongs to another program or a newer version.
  * @throws TypeError or RangeError if an option is invalid.
  * @example
  * ```ts
@@ -66,7 +66,7 @@ export async function openNatsLog(options: NatsLogOptions): Promise<NatsLog> {
   const settings = resolveOptions(options);
   const connection = await Connection.open(settings, options.onError);
   try {
-    const stream = await Stream.open(connection, settings, options.onWarning);
+    const stream = await Stream.open(connection, settings, options);
     const state = await State.open(connection, settings);
     return createLog(await Reader.open(stream, settings), state, settings);
   } catch (error) {

@@ -9,8 +9,7 @@ export interface Settings {
   readonly name: string;
   readonly connection: NodeConnectionOptions;
   readonly replicas: number | undefined;
-  /** Undefined if it isn't set. */
-  readonly retentionMs: number | undefined;
+  readonly retentionMs: number;
   readonly maxBytes: number;
   readonly windowBytes: number;
   readonly buffer: number;
@@ -24,7 +23,7 @@ const SERVER_PATTERN = /^(?:[\w.-]+|\[[\da-f:.]+\])(?::\d{1,5})?$/i;
 
 /** @throws TypeError or RangeError if an option is invalid. The message never quotes the URL */
 export function resolveOptions(options: NatsLogOptions): Settings {
-  const { password, credentials, replicas, retentionMs } = options;
+  const { password, credentials, replicas } = options;
   const { servers, user, name, isTls } = parseUrl(options.url);
   const tls = defined({ ...options.tls });
   return {
@@ -37,8 +36,7 @@ export function resolveOptions(options: NatsLogOptions): Settings {
       tls: isTls || Object.keys(tls).length > 0 ? tls : undefined,
     }),
     replicas: replicas === undefined ? undefined : checkInteger('replicas', replicas, 1, 5),
-    retentionMs:
-      retentionMs === undefined ? undefined : checkLimit('retentionMs', retentionMs, 1000),
+    retentionMs: checkLimit('retentionMs', options.retentionMs ?? Infinity, 1000),
     maxBytes: checkLimit('maxBytes', options.maxBytes ?? Infinity),
     windowBytes: checkInteger('windowBytes', options.windowBytes ?? 64_000_000, 1),
     buffer: checkLimit('buffer', options.buffer ?? 10_000),

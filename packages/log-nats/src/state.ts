@@ -17,12 +17,12 @@ export class State {
   }
 
   static async open(connection: Connection, { name, replicas }: Settings): Promise<State> {
-    await connection.ensureStream({
+    const wanted = {
       name: `${name}_state`,
       subjects: [`${name}.state.*`],
       max_msgs_per_subject: 1,
-      num_replicas: connection.chooseReplicas(replicas),
-    });
+    };
+    await connection.ensureStream(wanted, replicas);
     return new State(connection, name);
   }
 

@@ -3,13 +3,15 @@
 // cluster's own leader to be replaced, so it could stall long after the stream had recovered.
 import { randomUUID } from 'node:crypto';
 
-import { chooseLimit, DEFAULT_RETENTION_MS, type KnownLimits, LogError } from '@aepkit/hub/durable';
-import { BoundedMap, Wakeup } from '@aepkit/utils';
-import type { ClusterInfo } from '@nats-io/jetstream';
-import { millis, nanos } from '@nats-io/transport-node';
+import { LogError } from '@aepkit/hub/durable';
+import { BoundedMap, notify, Wakeup } from '@aepkit/utils';
+import type { ClusterInfo, StreamInfo } from '@nats-io/jetstream';
+import { millis } from '@nats-io/transport-node';
 
 import type { Connection, StoredMessage } from './connection.js';
 import { unavailable } from './errors.js';
+import type { NatsLogOptions } from './options.js';
+import { findDeletion, findFirst, toLimits, warnOfLowerLimits } from './retention.js';
 import type { Settings } from './settings.js';
 
 const DESCRIPTION = /^aepkit log, format 1, id ([\da-f-]{36})$/;
@@ -44,8 +46,11 @@ export class Stream {
   readonly connection: Connection;
   readonly #name: string;
   readonly #recent = new BoundedMap<Buffer>(RECENT_MESSAGES, { maxSize: RECENT_BYTES });
+  readonly #onDelete: NatsLogOptions['onDelete'];
+  #lastLook: StreamInfo | undefined;
 
-  private constructor(connection: Connection, name: string) {
+  private constructor(connection: Connection, name: string, onDelete: NatsLogOptions['onDelete']) {
+    this.#onDelete = onDelete;
     this.connection = connection;
     this.#name = name;
     connection.nats.subscribe(`${name}.live.>`, {
@@ -61,42 +66,33 @@ export class Stream {
   static async open(
     connection: Connection,
     settings: Settings,
-    onWarning: KnownLimits['onWarning'],
+    { onDelete, onWarning }: Pick<NatsLogOptions, 'onDelete' | 'onWarning'>,
   ): Promise<Stream> {
-    const { name, retentionMs = DEFAULT_RETENTION_MS, maxBytes } = settings;
-    const limits = {
-      max_age: retentionMs === Infinity ? 0 : nanos(retentionMs),
-      max_bytes: maxBytes === Infinity ? -1 : maxBytes,
-      // Unused, but it can't be longer than `max_age`.
-      duplicate_window: nanos(1000),
-    };
-    const config = await connection.ensureStream({
+    const { name } = settings;
+    const limits = toLimits(settings);
+    const wanted = {
       ...limits,
       name,
       description: `aepkit log, format 1, id ${randomUUID()}`,
       subjects: [`${name}.log.>`],
       republish: { src: `${name}.log.>`, dest: `${name}.live.>` },
-      num_replicas: connection.chooseReplicas(settings.replicas),
       deny_delete: true,
-    });
+    };
+    const config = await connection.ensureStream(wanted, settings.replicas);
     if (!DESCRIPTION.test(config.description ?? '')) {
       throw new LogError(
         'newer-schema',
         `the stream ${name} belongs to another program, or to a newer version. Upgrade, or end the URL with another name, such as /events`,
       );
     }
+    const stream = new Stream(connection, name, onDelete);
     if (config.max_age !== limits.max_age || config.max_bytes !== limits.max_bytes) {
-      chooseLimit('retentionMs', {
-        given: settings.retentionMs,
-        fallback: DEFAULT_RETENTION_MS,
-        recorded: config.max_age === 0 ? Infinity : millis(config.max_age),
-        onWarning,
-      });
-      const recorded = config.max_bytes < 0 ? Infinity : config.max_bytes;
-      chooseLimit('maxBytes', { given: maxBytes, fallback: Infinity, recorded, onWarning });
+      warnOfLowerLimits(config, settings, onWarning);
+      // With a look beforehand, what the new limits delete at once is reported too.
+      await stream.bounds();
       await connection.retry(() => connection.manager.streams.update(name, limits));
     }
-    return new Stream(connection, name);
+    return stream;
   }
 
   /** Returns the message's sequence number. A retry can store it more than once. */
@@ -108,13 +104,18 @@ export class Stream {
 
   /** Only accepts the answer of a leader that can't have been replaced yet. */
   async bounds(): Promise<Bounds> {
-    const { config, state } = await this.connection.retry(async () => {
-      const info = await this.connection.manager.streams.info(this.#name);
-      if (!hasQuorum(info.cluster, info.config.num_replicas)) throw unavailable();
-      return info;
+    const info = await this.connection.retry(async () => {
+      const answer = await this.connection.manager.streams.info(this.#name);
+      if (!hasQuorum(answer.cluster, answer.config.num_replicas)) throw unavailable();
+      return answer;
     });
+    const deletion = this.#lastLook && findDeletion(this.#lastLook, info);
+    this.#lastLook = info;
+    if (deletion !== undefined) notify(this.#onDelete, deletion);
+
+    const { config, state } = info;
     const [, id = ''] = DESCRIPTION.exec(config.description ?? '') ?? [];
-    this.first = state.messages === 0 ? state.last_seq + 1 : state.first_seq;
+    this.first = findFirst(info);
     this.reach(state.last_seq);
     return { id, first: this.first, last: state.last_seq };
   }

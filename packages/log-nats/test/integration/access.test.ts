@@ -4,7 +4,7 @@ import { nkeys } from '@nats-io/transport-node';
 import { expect, it } from 'vitest';
 
 import { openNatsLog } from '../../src/index.js';
-import { wire } from './support.js';
+import { padded, readIds, wire } from './support.js';
 
 needsNats();
 
@@ -81,4 +81,22 @@ it.each([
 it("asks for a size if the account requires one, and doesn't choose it", async () => {
   await using nats = await startAccount('max_bytes_required: true');
   await expect(openNatsLog({ url: nats.url })).rejects.toThrow('Set nats-max-mb');
+});
+
+it('refuses senders with advice in a full account, serves readers, and recovers with a limit', async () => {
+  await using nats = await startAccount('max_file: 1000000');
+  const open = (limits = {}) => openNatsLog({ url: nats.url, ...limits });
+  // An earlier version left this limit, so the next start has to change the stream.
+  await using first = await open({ retentionMs: 7 * 86_400_000 });
+  for (const seq of [0, 1]) await first.append([padded('s', seq, 400_000)]);
+
+  await using second = await open();
+  await expect(second.append([padded('s', 2, 400_000)])).rejects.toMatchObject({
+    code: 'unavailable',
+    advice: expect.stringMatching(/run out of storage.*nats-max-mb/) as string,
+  });
+  expect(await readIds(second)).toEqual(['s-0', 's-1']);
+
+  await using third = await open({ maxBytes: 500_000 });
+  expect(await third.append([padded('s', 2, 400_000)])).toEqual(['admitted']);
 });
