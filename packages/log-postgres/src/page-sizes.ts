@@ -1,3 +1,5 @@
+import { MAX_PARTITIONS, PARTITION_SIZE } from './spans.js';
+
 export interface PageSizes {
   /** Number of Events in one read of a replay. */
   readonly events: number;
@@ -5,6 +7,8 @@ export interface PageSizes {
   readonly sessions: number;
   /** Number of offsets, or of sessions, that one statement may scan. */
   readonly scanRows: number;
+  /** Number of offsets whose partitions one statement may search. */
+  readonly sliceOffsets: number;
   /** Number of Events in one read of new commits. */
   readonly feedEvents: number;
 }
@@ -13,5 +17,6 @@ export const PAGE_SIZES: PageSizes = {
   events: 500,
   sessions: 200,
   scanRows: 20_000,
+  sliceOffsets: MAX_PARTITIONS * PARTITION_SIZE,
   feedEvents: 1000,
 };

@@ -1,29 +1,20 @@
 import type { EventLog } from '@aepkit/hub';
-import { chooseLimit, DEFAULT_RETENTION_MS, type KnownLimits } from '@aepkit/hub/durable';
+import { chooseLimit, type KnownLimits } from '@aepkit/hub/durable';
+import { notify } from '@aepkit/utils';
 
 import { listClaimedSessions } from './claims.js';
 import type { Query } from './database.js';
 import { digestName, sqlInteger } from './sql.js';
 
+/** What a limit has deleted. */
+export interface Deletion {
+  readonly reason: 'bytes' | 'age';
+  readonly bytes?: number;
+  readonly events?: number;
+}
+
 /** The bookmark that records how long Events are kept. */
 const LIMIT = 'aepkit.retentionMs';
-
-/** It ends at the newest commit, so that time spent switched off doesn't count. */
-const STORED_SPAN = `
-  SELECT coalesce(extract(epoch FROM
-    (
-      SELECT at
-      FROM aepkit.commits
-      ORDER BY pos DESC
-      LIMIT 1
-    ) - (
-      SELECT at
-      FROM aepkit.commits
-      WHERE pos > (SELECT expired FROM aepkit.retention)
-      ORDER BY pos
-      LIMIT 1
-    )
-  ) * 1000, 0)::bigint AS ms`;
 
 /**
  * Removes the empty sessions among a batch after the id $2, except those in $1, and returns the
@@ -48,35 +39,52 @@ const DELETE_EMPTY_SESSIONS = `
   -- An empty batch would still yield a row, and aepkit.forget would lock the head for nothing.
   HAVING count(*) > 0`;
 
-/** Returns how long to keep Events, and records it. */
+/**
+ * Returns how long to keep Events, and a function that records it. The record only serves to warn
+ * of a lower limit, and to stop a version with a default limit from applying that.
+ */
 export async function chooseRetention(
-  query: Query,
   log: Pick<EventLog, 'bookmark' | 'setBookmark'>,
   options: Pick<KnownLimits, 'onWarning'> & { readonly retentionMs?: number | undefined },
-): Promise<number> {
+): Promise<{ retentionMs: number; record: () => Promise<void> }> {
   const text = await log.bookmark(LIMIT);
-  const recorded = text === undefined ? undefined : Number(text);
-  // With a record, a long span only means that nothing has expired since a pause.
-  const [span] = recorded === undefined ? await query<{ ms: number }>(STORED_SPAN) : [];
+  let recorded = text === undefined ? undefined : Number(text);
+  const { retentionMs: given, onWarning } = options;
   const retentionMs = chooseLimit('retentionMs', {
-    given: options.retentionMs,
-    fallback: DEFAULT_RETENTION_MS,
+    given,
+    fallback: Infinity,
     recorded,
-    used: span?.ms,
-    onWarning: options.onWarning,
+    onWarning,
   });
-  if (retentionMs !== recorded) await log.setBookmark(LIMIT, String(retentionMs));
-  return retentionMs;
+  return {
+    retentionMs,
+    async record() {
+      if (retentionMs !== recorded) await log.setBookmark(LIMIT, String(retentionMs));
+      recorded = retentionMs;
+    },
+  };
+}
+
+interface ExpireOptions {
+  readonly signal?: AbortSignal;
+  readonly onDelete?: ((deleted: Deletion) => void) | undefined;
 }
 
 /**
  * Removes old Events in small steps, and then the sessions that have none left. A session whose
  * emitter is still connected stays, or another sender could take its name and its commands.
  */
-export async function expire(query: Query, ageMs: number, signal?: AbortSignal): Promise<void> {
+export async function expire(
+  query: Query,
+  ageMs: number,
+  { signal, onDelete }: ExpireOptions = {},
+): Promise<void> {
   while (signal?.aborted !== true) {
-    const rows = await query('SELECT WHERE aepkit.expire($1)', sqlInteger(ageMs));
-    if (rows.length === 0) break;
+    const sql = 'SELECT aepkit.delete_expired($1) AS events';
+    const [row] = await query<{ events: number | null }>(sql, sqlInteger(ageMs));
+    const events = row?.events ?? undefined;
+    if (events === undefined) break;
+    if (events > 0) notify(onDelete, { reason: 'age', events });
   }
 
   const claimed = (await listClaimedSessions(query)).map(digestName);

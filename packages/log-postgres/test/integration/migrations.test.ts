@@ -39,6 +39,20 @@ describe('the version of a database (needs an installed server)', { timeout: 120
     expect(await (await open()).append([buildWire()])).toEqual(['admitted']);
   });
 
+  it('a log of version 8 is upgraded, though a publication has stopped it', async () => {
+    await migrate(db.log, MIGRATIONS.slice(0, 1));
+    await db.read(`ALTER TABLE aepkit.log_version REPLICA IDENTITY DEFAULT;
+      DROP FUNCTION aepkit.check_server, aepkit.delete_expired, aepkit.locate_far;
+      CREATE PUBLICATION everything FOR ALL TABLES`);
+    await expect(db.read('UPDATE aepkit.head SET pos = pos')).rejects.toThrow('replica identity');
+
+    expect(await (await open()).append([buildWire()])).toEqual(['admitted']);
+    // A process of version 8 still opens it, and its retention works.
+    await migrate(db.log, MIGRATIONS.slice(0, 1));
+    expect(await db.read('SELECT WHERE aepkit.expire(-1)')).toHaveLength(1);
+    expect(await db.read('SELECT WHERE aepkit.expire(-1)')).toHaveLength(0);
+  });
+
   it('a new database locks out the versions that were never released', async () => {
     await open();
     const unreleased = [{ from: 0, to: 7, sql: '' }];

@@ -1,49 +1,52 @@
 import { buildWire } from '@aepkit/testkit';
+import { systemTimers } from '@aepkit/utils';
 import { expect, it, vi } from 'vitest';
 
+import type { Query } from '../../src/database.js';
 import { expire } from '../../src/retention.js';
-import { db, open, useDatabase } from './support.js';
+import { db, open, openThrough, useDatabase } from './support.js';
 
 const DAY_MS = 86_400_000;
 
 useDatabase();
 
-/** Leaves a log from before limits were recorded, with two Events of these ages in days. */
-async function storeUnrecorded(oldest: number, newest: number): Promise<void> {
-  const log = await open();
-  for (const seq of [0, 1]) await log.append([buildWire({ id: `e${seq}`, seq })]);
+const LIMIT = 'aepkit.retentionMs';
+
+/** Stores a command, and two Events of which one is repeated, as if that was a year ago. */
+async function storeOldEvents(): Promise<void> {
+  const log = await open({ retentionMs: 7 * DAY_MS });
+  const [first, second] = [buildWire({ id: 'a', seq: 0 }), buildWire({ id: 'b', seq: 1 })];
+  await log.append([first, second, first, buildWire({ type: 'control.cancel', seq: undefined })]);
   await log.close();
-  await db.read(`DELETE FROM aepkit.bookmarks; UPDATE aepkit.commits
-    SET at = now() - interval '1 day' * CASE pos WHEN 2 THEN ${newest} ELSE ${oldest} END`);
+  await db.read("UPDATE aepkit.commits SET at = now() - interval '1 year'");
 }
 
-it.each([30 * DAY_MS, Infinity])(
-  'a log that kept %d ms is refused without a retention, until one is set',
-  async (retentionMs) => {
-    await open({ retentionMs });
-    for (const _attempt of [1, 2]) {
-      await expect(open()).rejects.toMatchObject({ code: 'limit-unset', recorded: retentionMs });
-    }
-    const onWarning = vi.fn();
-    await open({ retentionMs: 7 * DAY_MS, onWarning });
-    expect(onWarning).toHaveBeenCalledWith(
-      expect.stringContaining('deleting Events beyond 7 days'),
-    );
-    await open();
-  },
-);
-
-it('a log without a record is refused if its Events span a tenth more than the default', async () => {
-  await storeUnrecorded(7.8, 0);
-  await expect(open()).rejects.toThrow(/holds 8 days of Events.*Set retentionMs/);
-  const onWarning = vi.fn();
-  await open({ retentionMs: DAY_MS, onWarning });
-  expect(onWarning).toHaveBeenCalledWith(expect.stringContaining('deleting Events beyond 1 day'));
+it('without a limit, a log that had one keeps everything, and records that', async () => {
+  await storeOldEvents();
+  // Lets the upkeep run without waiting for its minute.
+  const { setTimeout } = systemTimers;
+  using _ = vi
+    .spyOn(systemTimers, 'setTimeout')
+    .mockImplementation((callback, ms) => setTimeout(callback, Math.min(ms, 10)));
+  const query = vi.fn(db.read);
+  const log = await openThrough(query as Query);
+  const countUpkeeps = () => query.mock.calls.filter(([sql]) => sql.includes('tidy')).length;
+  await expect.poll(countUpkeeps, { timeout: 60_000 }).toBeGreaterThan(2);
+  expect(await db.read('SELECT FROM aepkit.events')).toHaveLength(3);
+  expect(await log.bookmark(LIMIT)).toBe('Infinity');
 });
 
-it('a log that was switched off for two weeks opens', async () => {
-  await storeUnrecorded(21.5, 14);
-  expect((await open()).offset()).toBe(2);
+it('a limit warns that it has been lowered, and reports the Events that it deletes', async () => {
+  await storeOldEvents();
+  const [onWarning, onDelete] = [vi.fn(), vi.fn()];
+  await open({ retentionMs: 1000, onWarning, onDelete });
+  expect(onWarning.mock.calls).toEqual([
+    ['deleting Events beyond 1 second. The log had a limit of 7 days'],
+  ]);
+  await expect
+    .poll(() => onDelete.mock.calls, { timeout: 60_000 })
+    .toEqual([[{ reason: 'age', events: 3 }]]);
+  expect(await db.read('SELECT FROM aepkit.events')).toEqual([]);
 });
 
 it.each([

@@ -9,26 +9,22 @@ import type { Home } from '../home.ts';
 import { fillLog, type FrozenLog, type Log, LOG_PATHS } from '../log.ts';
 
 const DUMP = 'database.sql';
-const DAY_MS = 86_400_000;
-/** Retention goes by the times in the dump, so a restored log gets the longest. */
-const MAX_DAYS = 36_500;
 
 /** Creates an empty database. */
 export async function postgresLog(
   home: Home,
   server: PostgresServer,
-  days?: number,
 ): Promise<Log & { readonly database: string }> {
   const { name, url: address } = await server.createDatabase();
   const url = Object.assign(new URL(address), {
     password: encodeURIComponent(server.password),
   }).href;
-  const settings = { subscriptions: true, store: url, 'store-days': days };
+  const settings = { subscriptions: true, store: url };
   return {
     home,
     database: name,
     serve: () => startCollector({ port: 0, data: home.data, ...settings }),
-    open: () => openPostgresLog({ url, retentionMs: days && days * DAY_MS }),
+    open: () => openPostgresLog({ url }),
   };
 }
 
@@ -43,7 +39,7 @@ export async function fillPostgres(home: Home): Promise<Filled<FrozenLog>> {
 
 /** Loads the thawed dump into a new database. */
 export async function restorePostgres(home: Home, server: PostgresServer): Promise<Log> {
-  const log = await postgresLog(home, server, MAX_DAYS);
+  const log = await postgresLog(home, server);
   await server.sql(log.database, await readFile(home.file(DUMP), 'utf8'));
   return log;
 }
