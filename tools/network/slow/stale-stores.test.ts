@@ -92,18 +92,21 @@ it.for(['without', 'with'])(
     expect(await resume(url)).toEqual(before);
 
     await postgres.setReadOnly(true);
-    expect
-      .soft({
-        ready: await getStatus(`${url}/readyz`),
-        replay: await getStatus(`${url}/stream?from=all&live=0`),
-        send: await getStatus(`${url}/events`, { method: 'POST', body: buildWire().json }),
-      })
-      .toEqual({ ready: 503, replay: 503, send: 503 });
+    const init = { method: 'POST', body: buildWire().json };
+    expect(await getStatus(`${url}/events`, init)).toBe(503);
+    // This collector starts on the read-only server, and never gets an Event to store.
+    const idle = await serve(store.href);
+    const resumeAtIdle = createConsumer();
+    expect(await resumeAtIdle(idle)).toEqual(before);
+    expect(await resume(url)).toEqual([]);
 
     name.moveTo(await postgres.promoteStandby());
     const after = await send(url, 'after');
     expect(await resume(url)).toEqual(after);
     expect(await createConsumer()(url)).toEqual([...before, ...after]);
+    const caughtUp: string[] = [];
+    await vi.waitUntil(async () => caughtUp.push(...(await resumeAtIdle(idle))) >= 10, PATIENT);
+    expect(caughtUp).toEqual(after);
     await expect.poll(() => getStatus(`${url}/readyz`), PATIENT).toBe(200);
   },
 );
