@@ -199,7 +199,7 @@ async function usePostgres(): Promise<CreateStore> {
     // Without polls and notifications, a replica lags until it writes, or until the step `tick`.
     const polls = holdTimers(systemTimers);
     const unnotified = { ...database, listen: () => undefined, close: () => Promise.resolve() };
-    const pageSizes = { events: 2, sessions: 2, scanRows: 6, feedEvents: 3 };
+    const pageSizes = { events: 2, sessions: 2, scanRows: 6, sliceOffsets: 12, feedEvents: 3 };
     return {
       name: 'PostgreSQL',
       replicas: 2,
