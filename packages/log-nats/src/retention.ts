@@ -1,9 +1,8 @@
 // NATS applies the limits itself, so all we can do is set them, and watch the stream's start move.
-import { chooseLimit, type KnownLimits } from '@aepkit/hub/durable';
+import { chooseLimit, type Deletion, type KnownLimits } from '@aepkit/hub/durable';
 import type { StreamConfig, StreamInfo } from '@nats-io/jetstream';
 import { millis, nanos } from '@nats-io/transport-node';
 
-import type { Deletion } from './options.js';
 import type { Settings } from './settings.js';
 
 export type Limits = Pick<StreamConfig, 'max_age' | 'max_bytes' | 'duplicate_window'>;
@@ -23,9 +22,9 @@ export function warnOfLowerLimits(
   onWarning: KnownLimits['onWarning'],
 ): void {
   const age = max_age === 0 ? Infinity : millis(max_age);
-  chooseLimit('retentionMs', { given: retentionMs, fallback: Infinity, recorded: age, onWarning });
+  chooseLimit('retentionMs', { given: retentionMs, recorded: age, onWarning });
   const bytes = max_bytes < 0 ? Infinity : max_bytes;
-  chooseLimit('maxBytes', { given: maxBytes, fallback: Infinity, recorded: bytes, onWarning });
+  chooseLimit('maxBytes', { given: maxBytes, recorded: bytes, onWarning });
 }
 
 export function findFirst({ state }: StreamInfo): number {

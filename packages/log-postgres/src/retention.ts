@@ -1,17 +1,10 @@
 import type { EventLog } from '@aepkit/hub';
-import { chooseLimit, type KnownLimits } from '@aepkit/hub/durable';
+import { chooseLimit, type Deletion, type KnownLimits } from '@aepkit/hub/durable';
 import { notify } from '@aepkit/utils';
 
 import { listClaimedSessions } from './claims.js';
 import type { Query } from './database.js';
 import { digestName, sqlInteger } from './sql.js';
-
-/** What a limit has deleted. */
-export interface Deletion {
-  readonly reason: 'bytes' | 'age';
-  readonly bytes?: number;
-  readonly events?: number;
-}
 
 /** The bookmark that records how long Events are kept. */
 const LIMIT = 'aepkit.retentionMs';
@@ -50,12 +43,7 @@ export async function chooseRetention(
   const text = await log.bookmark(LIMIT);
   let recorded = text === undefined ? undefined : Number(text);
   const { retentionMs: given, onWarning } = options;
-  const retentionMs = chooseLimit('retentionMs', {
-    given,
-    fallback: Infinity,
-    recorded,
-    onWarning,
-  });
+  const retentionMs = chooseLimit('retentionMs', { given, recorded, onWarning });
   return {
     retentionMs,
     async record() {
