@@ -1,4 +1,5 @@
 import { reportFailure } from '@aepkit/binding/internal';
+import type { WireEvent } from '@aepkit/envelope';
 import {
   backgroundTimers,
   checkDuration,
@@ -11,14 +12,28 @@ import {
   withResolvers,
 } from '@aepkit/utils';
 
-import { LogError } from './errors.js';
 import { assertLog, type EventLog, type Follower } from './event-log.js';
-import { type FollowHandler, type Following, newEvents, Turn } from './follower-turn.js';
+import type { Dispatcher, TurnContext } from './follower/contracts.js';
+import { toEntries } from './follower/feed.js';
+import { SessionDispatcher } from './follower/session-dispatcher.js';
+import type { SessionHandling } from './follower/session-worker.js';
+import { Turn, type TurnOptions } from './follower/turn.js';
 
+const BATCH_EVENTS = 500;
 const CLOSE_TIMEOUT_MS = 5000;
+const SAVE_TIMEOUT_MS = 1000;
 const DEFAULT_GRACE_MS = 30_000;
 /** The process may exit after `close`, and the others then wait for all of the grace period. */
 const MAX_GRACE_MS = 300_000;
+
+/**
+ * Handles up to 500 Events, in log order and without duplicates. If it fails, it's called again.
+ */
+export type FollowHandler = (batch: {
+  readonly events: readonly WireEvent[];
+  /** Aborts once another follower may take over. That one then repeats the batch. */
+  readonly signal: AbortSignal;
+}) => unknown;
 
 export interface FollowOptions {
   /**
@@ -45,8 +60,8 @@ type Task = (signal: AbortSignal) => Promise<void>;
  *
  * Only one follower per `name` is active at a time, and the next one continues where it stopped,
  * even after a restart if the log is durable. A new name starts at the end of the log. Events that
- * the log can't replay, such as those without a session, are missed by a follower that's away or
- * far behind.
+ * the log can't replay, such as those without a session, are missed by a follower that's away, or
+ * that has 8 MB of them waiting.
  *
  * On Cloudflare Workers, which cancel whatever outlives a request, `handler` is simply called once
  * for each commit.
@@ -66,6 +81,39 @@ export function followLog(
   handler: FollowHandler,
   options: FollowOptions = {},
 ): Follower & AsyncDisposable {
+  return follow(log, name, (context) => batchDispatcher(context, handler), options);
+}
+
+/**
+ * Like {@link followLog}, but passes single Events, in order within each session. One that fails is
+ * retried while other sessions carry on.
+ */
+export function followSessions(
+  log: EventLog,
+  name: string,
+  handling: SessionHandling,
+  options: FollowOptions = {},
+): Follower {
+  return follow(log, name, (context) => new SessionDispatcher(context, handling), options);
+}
+
+function batchDispatcher({ ended, retry }: TurnContext, handler: FollowHandler): Dispatcher {
+  return {
+    async dispatch(entries) {
+      for (let index = 0; index < entries.length; index += BATCH_EVENTS) {
+        const events = entries.slice(index, index + BATCH_EVENTS).map(({ wire }) => wire);
+        await retry(() => handler({ events, signal: ended }));
+      }
+    },
+  };
+}
+
+function follow(
+  log: EventLog,
+  name: string,
+  createDispatcher: TurnOptions['createDispatcher'],
+  options: FollowOptions,
+): Follower & AsyncDisposable {
   assertLog(log);
   checkOptionNames('followLog', options, OPTIONS);
   const report = (error: unknown): void => reportFailure(error, options);
@@ -73,13 +121,15 @@ export function followLog(
     checkDuration('graceMs', options.graceMs ?? DEFAULT_GRACE_MS),
     MAX_GRACE_MS,
   );
-  if (isWorkerd()) return disposable(followCommits(log, handler, report));
+  const following = { log, name, report, start: log.offset(), createDispatcher };
+  if (isWorkerd()) return disposable(followCommits(following));
 
   const closing = new AbortController();
-  const following = { log, name, handler, report, start: log.offset(), closing: closing.signal };
-  let running = Promise.resolve(true);
+  let turn: Turn | undefined;
+  let running = Promise.resolve();
   const task: Task = async (signal) => {
-    running = new Turn(following, signal).run();
+    turn = new Turn({ ...following, closing: closing.signal }, signal);
+    running = turn.run();
     await running;
     // Otherwise, the task would start again before `close` has got to end it.
     if (closing.signal.aborted) await delay(systemTimers, Infinity, signal);
@@ -89,11 +139,9 @@ export function followLog(
   let closed: Promise<void> | undefined;
   async function close(): Promise<void> {
     closing.abort();
-    const isDone = await within(systemTimers, CLOSE_TIMEOUT_MS, running);
-    if (isDone !== true && log.durable !== true) {
-      const message = `the follower ${name} was closed before it had handled every Event. A durable log would keep them for the next start`;
-      report(new LogError('closed', message));
-    }
+    await within(systemTimers, CLOSE_TIMEOUT_MS, running);
+    // A call may still be running, and the log may be closed by the time it returns.
+    if (turn !== undefined) await within(systemTimers, SAVE_TIMEOUT_MS, turn.end());
     await leader.close();
   }
   return disposable({
@@ -108,16 +156,25 @@ function disposable(follower: Follower): Follower & AsyncDisposable {
   return { ...follower, [Symbol.asyncDispose]: () => follower.close() };
 }
 
-function followCommits(
-  log: EventLog,
-  handler: FollowHandler,
-  report: Following['report'],
-): Follower {
+/** Gives each commit its own dispatcher, so that one that's cancelled holds up no other. */
+function followCommits(options: Omit<TurnOptions, 'closing'>): Follower {
+  const { log, report, createDispatcher } = options;
+  const retry: TurnContext['retry'] = (task) =>
+    Promise.resolve()
+      .then(task)
+      .then(() => undefined, report);
   const removeListener = log.onCommit((batch) => {
     const { signal } = new AbortController();
-    Promise.resolve({ events: newEvents(batch), signal })
-      .then(handler)
-      .catch(report);
+    const context = {
+      ...options,
+      closing: signal,
+      ended: signal,
+      retry,
+      onProgress: () => undefined,
+    };
+    void Promise.resolve(toEntries(batch)).then((entries) =>
+      createDispatcher(context).dispatch(entries),
+    );
   });
   return { close: () => Promise.resolve().then(removeListener) };
 }

@@ -23,6 +23,7 @@ export { formatLimit } from './durable/retention.js';
 export { withLogErrors } from './errors.js';
 export { assertLog, replayRemaining, splitCursor } from './event-log.js';
 export { FairMap, toKey } from './fair-map.js';
+export { followSessions } from './follow-log.js';
 export { IngestQueue } from './ingest-queue.js';
 export { enclosingKeys, PrefixIndex, prefixKey } from './prefix-index.js';
 export { MAX_TURNS } from './replay/turns.js';

@@ -14,6 +14,8 @@ afterEach(() => {
 });
 
 const at = (seq: number, text = ''): WireEvent => buildWire({ seq, data: { text } });
+const heartbeat = (text = ''): WireEvent =>
+  buildWire({ type: 'agent.heartbeat', session: undefined, seq: undefined, data: { text } });
 
 /** Appends, and lets the followers do all that they can. */
 async function append(log: EventLog, ...events: WireEvent[]): Promise<void> {
@@ -74,9 +76,55 @@ it('a follower that keeps up gets even what the log cannot replay, 500 Events at
   const log = memoryLog(new ReplayBuffer({ perSession: 1 }));
   const sizes: number[] = [];
   const { seqs } = follow(log, ({ events }) => sizes.push(events.length));
-  const heartbeat = buildWire({ type: 'agent.heartbeat', session: undefined, seq: undefined });
-  await append(log, heartbeat, ...Array.from({ length: 500 }, (_, seq) => at(seq)));
+  await append(log, heartbeat(), ...Array.from({ length: 500 }, (_, seq) => at(seq)));
   expect([sizes, seqs[0], seqs[500]]).toEqual([[500, 1], undefined, 499]);
+});
+
+it('a follower that is 9 MB behind still gets the Events without a session, in order', async () => {
+  const log = memoryLog();
+  const gate = withResolvers();
+  const { seqs, onError } = follow(log, () => gate.promise);
+  await append(log, at(0));
+  await append(log, heartbeat(), at(1), heartbeat());
+  const large = [2, 3, 4, 5, 6, 7, 8, 9, 10];
+  await append(log, ...large.map((seq) => at(seq, 'x'.repeat(1_000_000))), heartbeat());
+  await append(log, at(11));
+  gate.resolve();
+  await vi.advanceTimersByTimeAsync(0);
+  expect(seqs).toEqual([0, undefined, 1, undefined, ...large, undefined, 11]);
+  expect(onError).not.toHaveBeenCalled();
+});
+
+it('a follower says so when it has no room left for Events without a session', async () => {
+  const log = memoryLog();
+  const { onError } = follow(log, () => withResolvers().promise);
+  await append(log, at(0));
+  await append(log, ...Array.from({ length: 9 }, () => heartbeat('x'.repeat(1_000_000))));
+  expect(onError.mock.calls).toMatchObject([[{ code: 'replay-evicted' }]]);
+});
+
+it('a stuck follower is told once, and without delay, that the log has dropped Events', async () => {
+  const log = memoryLog(new ReplayBuffer({ perSession: 9 }));
+  const gate = withResolvers();
+  const { onError } = follow(log, () => gate.promise);
+  await append(log, at(0));
+  for (let seq = 1; seq <= 9; seq += 1) await append(log, at(seq, 'x'.repeat(1_000_000)));
+  await vi.advanceTimersByTimeAsync(5000);
+  expect(onError).not.toHaveBeenCalled();
+  await append(log, at(10));
+  await vi.advanceTimersByTimeAsync(1000);
+  expect(onError.mock.calls).toMatchObject([[{ code: 'replay-evicted' }]]);
+  gate.resolve();
+  await vi.advanceTimersByTimeAsync(5000);
+  expect(onError).toHaveBeenCalledOnce();
+});
+
+it('close says so if a failing batch is left in a log that is not durable', async () => {
+  const log = memoryLog();
+  const { close, onError } = follow(log, () => Promise.reject(new Error('down')));
+  await append(log, at(0));
+  await close();
+  expect(onError.mock.lastCall).toMatchObject([{ code: 'closed' }]);
 });
 
 it('a follower saves its start at once, then once a second, and when it closes', async () => {

@@ -1,15 +1,15 @@
-import { setMaxListeners } from 'node:events';
-
-import type { AepEvent, WireEvent } from '@aepkit/envelope';
-import { type EventLog, type Follower, followLog } from '@aepkit/hub';
-import { backgroundTimers, checkDuration, delay, groupBy, within } from '@aepkit/utils';
-import { backoffMs } from '@aepkit/utils/http';
+import type { AepEvent } from '@aepkit/envelope';
+import type { EventLog, Follower } from '@aepkit/hub';
+import { followSessions } from '@aepkit/hub/internal';
+import { checkDuration, ownString } from '@aepkit/utils';
 
 import type { Logger } from './logger.js';
 
-const MAX_ATTEMPTS = 5;
-const BACKOFF = { minMs: 250, maxMs: 2000 };
 const DEFAULT_TIMEOUT_MS = 30_000;
+/** An Event that has failed this often, in about four seconds, is logged as an error. */
+const ERROR_ATTEMPTS = 5;
+/** The error is repeated after this many more attempts, which take about four minutes. */
+const REMINDER_ATTEMPTS = 10;
 
 export interface OnEventOptions {
   /**
@@ -17,14 +17,15 @@ export interface OnEventOptions {
    * time and in order, while different sessions run concurrently. With a durable log, calls
    * continue after a restart, and if servers share the log, only one makes them.
    *
-   * A call that fails is retried, and after five attempts the Event is skipped. Both are reported
-   * to `logger`, or else to the console. To never skip an Event, use `followLog` in `@aepkit/hub`.
+   * A call that fails is retried until it succeeds, with a backoff of up to 30 seconds, and only
+   * its own session waits. Failures are reported to `logger`, or else to the console. To skip an
+   * Event, catch the error.
    */
   readonly onEvent?: ((event: AepEvent) => unknown) | undefined;
   /**
-   * How long to wait for a call of `onEvent`, in milliseconds. The Event is then skipped rather
-   * than retried, since that call may still be running. After `close`, other servers also wait this
-   * long for a call in progress, but at most five minutes.
+   * How long to wait for a call of `onEvent`, in milliseconds. The Event is then retried, even
+   * though that call may still be running, until one of its calls succeeds. After `close`, other
+   * servers also wait this long for a call in progress, but at most five minutes.
    * @defaultValue 30_000
    */
   readonly onEventTimeoutMs?: number | undefined;
@@ -39,45 +40,35 @@ export function watchEvents(
   const timeoutMs = checkDuration('onEventTimeoutMs', onEventTimeoutMs);
   if (onEvent === undefined) return undefined;
 
-  async function call(event: AepEvent): Promise<'done' | { err: unknown }> {
-    try {
-      await onEvent?.(event);
-      return 'done';
-    } catch (err) {
-      return { err };
-    }
-  }
-
-  async function handle({ event }: WireEvent, signal: AbortSignal): Promise<void> {
-    const info = { source: event.source, id: event.id };
-    for (let attempt = 1; !signal.aborted; attempt += 1) {
-      const result = await within(backgroundTimers, timeoutMs, call(event));
-      if (result === 'done') return;
-      if (result === undefined || attempt === MAX_ATTEMPTS) {
-        const problem = result ? `failed ${attempt} times` : `took longer than ${timeoutMs} ms`;
-        logger.error({ ...info, ...result }, `onEvent ${problem}, so the Event is skipped`);
-        return;
-      }
-      if (attempt === 1) logger.warn({ ...info, ...result }, 'onEvent failed, and will be retried');
-      await delay(backgroundTimers, backoffMs(attempt - 1, BACKOFF), signal);
-    }
-  }
-
-  return followLog(
+  return followSessions(
     events,
     'onEvent',
-    ({ events: batch, signal }) => {
-      const sessions = [...groupBy(batch, ({ event }) => event.session).values()];
-      setMaxListeners(0, signal);
-      return Promise.all(
-        sessions.map(async (session) => {
-          for (const wire of session) await handle(wire, signal);
-        }),
-      );
+    {
+      handler: ({ event }) => onEvent(event),
+      timeoutMs,
+      onFailure(failure) {
+        const { source, id, session } = failure.wire.event;
+        const { attempts, error: err } = failure;
+        const info = { source, id, session, attempts };
+        if (!('error' in failure)) {
+          logger.error(info, `onEvent took longer than ${timeoutMs} ms, and will be retried`);
+        } else if (attempts === 1) {
+          logger.warn({ ...info, err }, 'onEvent failed, and will be retried');
+        } else if (attempts % REMINDER_ATTEMPTS === ERROR_ATTEMPTS) {
+          const message = 'onEvent keeps failing, and its session waits until a retry succeeds';
+          logger.error({ ...info, err }, message);
+        }
+      },
     },
     {
       graceMs: timeoutMs,
-      onError: (err) => logger.error({ err }, 'onEvent cannot follow the log'),
+      onError(err) {
+        const isDropped = ownString(err, 'code') === 'replay-evicted';
+        const message = isDropped
+          ? 'Events were dropped before onEvent had handled them'
+          : 'onEvent cannot follow the log';
+        logger.error({ err }, message);
+      },
     },
   );
 }

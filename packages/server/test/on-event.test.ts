@@ -39,32 +39,59 @@ it('onEvent gets a session in order and without duplicates, while others run con
   expect(calls).toEqual(['a0', 'b0', 'b1', 'a1']);
 });
 
-it.each([
-  [4, []],
-  [5, [['onEvent failed 5 times, so the Event is skipped', { id: 'a0' }]]],
-])('onEvent gets five attempts at an Event that fails %d times', async (failures, skips) => {
+it('onEvent retries an Event for as long as it fails, and keeps saying so', async () => {
+  let isDown = true;
   const { calls, messages, send } = start((id) => {
-    if (id === 'a0' && calls.length <= failures) throw new Error('down');
+    if (id === 'a0' && isDown) throw new Error('down');
   });
   await send('a0', 'a1');
-  await vi.advanceTimersByTimeAsync(4000);
-  expect(calls).toEqual(['a0', 'a0', 'a0', 'a0', 'a0', 'a1']);
-  expect(messages).toMatchObject([['onEvent failed, and will be retried', { id: 'a0' }], ...skips]);
+  await vi.advanceTimersByTimeAsync(3_600_000);
+  await send('b0');
+  expect(new Set(calls)).toEqual(new Set(['a0', 'b0']));
+  const info = { id: 'a0', session: 'a', err: { message: 'down' } };
+  expect(messages.slice(0, 3)).toMatchObject([
+    ['onEvent failed, and will be retried', { ...info, attempts: 1 }],
+    [expect.stringContaining('keeps failing'), { ...info, attempts: 5 }],
+    [expect.stringContaining('keeps failing'), { ...info, attempts: 15 }],
+  ]);
+  isDown = false;
+  calls.length = 0;
+  await vi.advanceTimersByTimeAsync(60_000);
+  expect(calls).toEqual(['a0', 'a1']);
 });
 
-it('a call of onEvent that hangs is reported and never repeated, and later Events follow', async () => {
+it('a call of onEvent that hangs is reported and retried', async () => {
   const hung = withResolvers();
-  const { calls, messages, send } = start((id) => id === 'a0' && hung.promise, {
+  const { calls, messages, send } = start(vi.fn().mockReturnValueOnce(hung.promise), {
     onEventTimeoutMs: 100,
   });
   await send('a0', 'a1');
-  await vi.advanceTimersByTimeAsync(99);
+  await vi.advanceTimersByTimeAsync(100);
   expect(calls).toEqual(['a0']);
-  await vi.advanceTimersByTimeAsync(1);
   hung.reject(new Error('too late'));
   await vi.advanceTimersByTimeAsync(60_000);
-  expect(calls).toEqual(['a0', 'a1']);
+  expect(calls).toEqual(['a0', 'a0', 'a1']);
   expect(messages).toMatchObject([[expect.stringContaining('longer than 100 ms'), { id: 'a0' }]]);
+});
+
+it('onEvent moves on if every call outlasts the timeout, but succeeds', async () => {
+  const slow = () => new Promise((resolve) => setTimeout(resolve, 45_000));
+  const { calls, send } = start(slow);
+  await send('a0', 'a1');
+  await vi.advanceTimersByTimeAsync(3_600_000);
+  expect(calls).toEqual(['a0', 'a0', 'a1', 'a1']);
+});
+
+it('onEvent says so when the log drops an Event that keeps failing', async () => {
+  const { messages, send } = start(() => Promise.reject(new Error('down')), {
+    events: memoryLog({ buffer: 1 }),
+  });
+  await send('a0', 'a1');
+  await vi.advanceTimersByTimeAsync(1000);
+  expect(messages.at(-1)).toMatchObject([
+    'Events were dropped before onEvent had handled them',
+    { err: { code: 'replay-evicted' } },
+  ]);
 });
 
 it('without a log, a failure of onEvent goes to the console', async () => {

@@ -1,0 +1,151 @@
+import { Fifo } from '@aepkit/utils';
+
+import { type CommittedBatch, type LogOffset, replayRemaining } from '../event-log.js';
+import { type Entry, type Following, isUnreplayable, lengthOf } from './contracts.js';
+import { evictedError, isNextEvicted, overflowError } from './losses.js';
+
+/** Commits are merged into one page until it has this many Events. */
+const PAGE_EVENTS = 500;
+/** In UTF-16 code units of JSON. */
+const MAX_QUEUED_LENGTH = 8_388_608;
+
+/** The Events between the previous page and `offset`. */
+export interface Page {
+  readonly entries: readonly Entry[];
+  readonly offset: LogOffset;
+}
+
+/** Returns a commit's Events, except for duplicates. */
+export function toEntries({ events, admissions, offsets, offset }: CommittedBatch): Entry[] {
+  const isReplayable = (admission = ''): boolean => ['admitted', 'late'].includes(admission);
+  let counted = offset - admissions.filter(isReplayable).length;
+  return events.flatMap((wire, index): Entry | [] => {
+    if (admissions[index] === 'duplicate') return [];
+    if (!isReplayable(admissions[index])) return { wire, offset: undefined };
+    counted += 1;
+    return { wire, offset: offsets?.[index] ?? counted };
+  });
+}
+
+/**
+ * The Events after an offset, in log order. They come from a queue of commits in memory, and from a
+ * replay only for what the queue lacks: after a restart, or once the queue has overflowed.
+ */
+export class Feed {
+  readonly #following: Following;
+  /** The end of the last page that was read. */
+  #offset: LogOffset;
+  readonly #queue = new Fifo<Page>();
+  #queuedUnreplayable = 0;
+  #queuedLength = 0;
+  /** Events up to this offset aren't in the queue, so they have to be replayed. */
+  #queueStart: LogOffset;
+  /** What an overflow spared because a replay would lack it, each with the offset it follows. */
+  readonly #spared: { readonly entry: Entry; readonly after: LogOffset }[] = [];
+  #hasReportedGap = false;
+
+  /** From now on, pass each commit to `push`. */
+  constructor(following: Following, after: LogOffset) {
+    this.#following = following;
+    this.#offset = after;
+    this.#queueStart = following.log.offset();
+  }
+
+  get isEmpty(): boolean {
+    return !this.#isBehind && this.#queue.length === 0;
+  }
+
+  get #isBehind(): boolean {
+    return this.#offset < this.#queueStart || this.#spared.length > 0;
+  }
+
+  push(batch: CommittedBatch): void {
+    const entries = toEntries(batch);
+    if (entries.length === 0) return;
+    this.#queue.push({ entries, offset: batch.offset });
+    this.#queuedLength += lengthOf(entries);
+    this.#queuedUnreplayable += entries.filter(isUnreplayable).length;
+    if (this.#queuedLength > MAX_QUEUED_LENGTH) this.#overflow();
+  }
+
+  /** Yields the next pages. After a failure, another call continues where this one stopped. */
+  async *read(): AsyncGenerator<Page> {
+    if (this.#isBehind) yield* this.#replay(this.#queueStart);
+    else yield this.#dequeue();
+  }
+
+  /** Reports a gap ahead now, since a stuck handler may keep us from ever reaching it. */
+  async checkRetention(): Promise<void> {
+    const after = this.#offset;
+    if (after >= this.#queueStart || this.#hasReportedGap) return;
+    const isGone = await isNextEvicted(this.#following.log, after);
+    if (isGone && after === this.#offset) this.#reportGap();
+  }
+
+  /** Whether it has Events that the log can't replay. */
+  hasUnreplayable(): boolean {
+    return this.#spared.length + this.#queuedUnreplayable > 0;
+  }
+
+  #overflow(): void {
+    let after = Math.max(this.#offset, this.#queueStart);
+    for (let page = this.#queue.shift(); page !== undefined; page = this.#queue.shift()) {
+      for (const entry of page.entries) {
+        if (isUnreplayable(entry)) this.#spared.push({ entry, after });
+        after = entry.offset ?? after;
+      }
+      this.#queueStart = page.offset;
+    }
+    this.#queuedLength = 0;
+    this.#queuedUnreplayable = 0;
+    if (lengthOf(this.#spared.map(({ entry }) => entry)) <= MAX_QUEUED_LENGTH) return;
+    const { name, report } = this.#following;
+    report(overflowError(name, this.#spared.splice(0).length));
+  }
+
+  #dequeue(): Page {
+    const entries: Entry[] = [];
+    while (entries.length < PAGE_EVENTS) {
+      const commit = this.#queue.shift();
+      if (commit === undefined) break;
+      for (const entry of commit.entries) entries.push(entry);
+      this.#offset = commit.offset;
+    }
+    this.#queuedLength -= lengthOf(entries);
+    this.#queuedUnreplayable -= entries.filter(isUnreplayable).length;
+    return { entries, offset: this.#offset };
+  }
+
+  async *#replay(upTo: LogOffset): AsyncGenerator<Page> {
+    for await (const chunk of replayRemaining(this.#following.log, this.#offset, upTo)) {
+      if (chunk === 'gap') {
+        this.#reportGap();
+        continue;
+      }
+      const entries: Entry[] = [];
+      for (const step of chunk) {
+        if (step.type !== 'event') continue;
+        this.#offset = step.offset ?? this.#offset;
+        this.#takeSpared(entries, this.#offset - 1);
+        entries.push({ wire: step.wire, offset: step.offset });
+      }
+      yield { entries, offset: this.#offset };
+    }
+    this.#offset = upTo;
+    this.#hasReportedGap = false;
+    const entries: Entry[] = [];
+    this.#takeSpared(entries, upTo);
+    yield { entries, offset: upTo };
+  }
+
+  #takeSpared(entries: Entry[], upTo: LogOffset): void {
+    const end = this.#spared.findIndex(({ after }) => after > upTo);
+    for (const { entry } of this.#spared.splice(0, end < 0 ? Infinity : end)) entries.push(entry);
+  }
+
+  #reportGap(): void {
+    const { name, report } = this.#following;
+    if (!this.#hasReportedGap) report(evictedError(name));
+    this.#hasReportedGap = true;
+  }
+}

@@ -1,0 +1,37 @@
+import type { ReplayHint } from '@aepkit/replay-buffer';
+
+import { LogError } from '../errors.js';
+import { type EventLog, type LogOffset, replayRemaining } from '../event-log.js';
+
+/** Whether the log has dropped what directly follows an offset. */
+export async function isNextEvicted(
+  log: EventLog,
+  after: LogOffset,
+  hint?: ReplayHint,
+): Promise<boolean> {
+  for await (const chunk of replayRemaining(log, after, after + 1, hint)) {
+    if (chunk === 'gap') return true;
+  }
+  return false;
+}
+
+export function evictedError(name: string, session?: string): LogError {
+  const events = session === undefined ? 'Events' : `Events of session ${JSON.stringify(session)}`;
+  const message = `${events} were removed from the log before the follower ${name} got them. Keep it running, or keep Events for longer`;
+  return new LogError('replay-evicted', message);
+}
+
+export function onlyInMemoryError(name: string, session: string): LogError {
+  const message = `Events of session ${JSON.stringify(session)} were removed from the log before the follower ${name} had handled them. It keeps retrying from memory, but a restart or a full queue would lose them`;
+  return new LogError('replay-evicted', message);
+}
+
+export function overflowError(name: string, count: number): LogError {
+  const message = `the follower ${name} is too far behind, and has lost Events that the log can't replay, such as those without a session (${count} in all). Fix or speed up its handler`;
+  return new LogError('replay-evicted', message);
+}
+
+export function stoppedError(name: string, detail: string): LogError {
+  const message = `the follower ${name} stopped before it had handled every Event. ${detail}`;
+  return new LogError('closed', message);
+}

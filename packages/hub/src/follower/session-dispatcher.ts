@@ -1,0 +1,154 @@
+import { Fifo, serial, Wakeup } from '@aepkit/utils';
+
+import type { Dispatcher, Entry, Progress, TurnContext } from './contracts.js';
+import { type SessionHandling, SessionWorker, type WorkerContext } from './session-worker.js';
+
+const MAX_CALLS = 500;
+/** With this many sessions that have unhandled Events, later Events wait in the log. */
+const MAX_SESSIONS = 10_000;
+/** For the Events in memory, in UTF-16 code units of JSON. One more page may exceed it. */
+const MAX_LENGTH = 16_777_216;
+/** The part of that which failing sessions may fill with Events that the log can't replay. */
+const MAX_UNREPLAYABLE_LENGTH = MAX_LENGTH / 2;
+
+/**
+ * Gives each session with unhandled Events a worker, so that a failing Event holds up no other
+ * session. When memory is full, the failing sessions leave their Events to the log, and read them
+ * back later. If it's full of healthy ones, `dispatch` waits for them instead.
+ */
+export class SessionDispatcher implements Dispatcher {
+  readonly #context: WorkerContext;
+  readonly #workers = new Map<string | undefined, SessionWorker>();
+  readonly #running = new Set<Promise<void>>();
+  /** Workers that may have memory to give up. */
+  readonly #failing = new Set<SessionWorker>();
+  readonly #changed = new Wakeup();
+  readonly #waitingCalls = new Fifo<() => void>();
+  #calls = 0;
+  #length = 0;
+
+  constructor(turn: TurnContext, handling: SessionHandling) {
+    const enqueueRead = serial();
+    this.#context = {
+      ...turn,
+      ...handling,
+      limitCalls: (task) => this.#limitCalls(task),
+      limitReads: (task) => enqueueRead(() => this.#whenRoom(() => turn.retry(task))),
+      onResize: (change) => {
+        this.#length += change;
+        if (change < 0) this.#changed.wake();
+      },
+      onIdle: (worker) => {
+        this.#failing.add(worker);
+        this.#changed.wake();
+      },
+    };
+    const hurry = (): void => {
+      this.#changed.wake();
+      for (const worker of this.#workers.values()) worker.wake();
+    };
+    turn.closing.addEventListener('abort', hurry);
+    turn.ended.addEventListener('abort', () => {
+      turn.closing.removeEventListener('abort', hurry);
+      hurry();
+    });
+  }
+
+  resume({ offset, sessions }: Progress): void {
+    for (const [session, after] of sessions) {
+      if (after >= offset) continue;
+      const worker = new SessionWorker(this.#context, session);
+      worker.queue.unread = { after, upTo: offset };
+      this.#start(worker);
+    }
+  }
+
+  dispatch(entries: readonly Entry[]): Promise<void> {
+    const pushAll = (): void => entries.forEach((entry) => this.#push(entry));
+    return this.#whenRoom(pushAll, MAX_SESSIONS);
+  }
+
+  behind(): Progress['sessions'] {
+    return [...this.#workers.values()].flatMap(({ queue: { session, place } }) =>
+      session === undefined || place === undefined ? [] : [[session, place] as const],
+    );
+  }
+
+  hasUnreplayable(): boolean {
+    return [...this.#workers.values()].some(({ queue }) => queue.unreplayable > 0);
+  }
+
+  async checkRetention(): Promise<void> {
+    const { log, ended } = this.#context;
+    const workers = [...this.#workers.values()]
+      .filter(({ offsetToCheck }) => offsetToCheck !== undefined)
+      .sort((a, b) => (a.offsetToCheck ?? 0) - (b.offsetToCheck ?? 0));
+    for (const worker of workers) {
+      if (ended.aborted) return;
+      // A durable log drops its oldest Events first, so one read usually covers all sessions.
+      if (!(await worker.checkRetention()) && log.durable === true) return;
+    }
+  }
+
+  async settled(): Promise<void> {
+    await Promise.all(this.#running);
+  }
+
+  #push(entry: Entry): void {
+    const { session } = entry.wire.event;
+    const existing = this.#workers.get(session);
+    const worker = existing ?? new SessionWorker(this.#context, session);
+    worker.push(entry);
+    if (existing === undefined) this.#start(worker);
+    else if (worker.isIdle && worker.queue.length > 0) this.#failing.add(worker);
+  }
+
+  #start(worker: SessionWorker): void {
+    const { session } = worker.queue;
+    this.#workers.set(session, worker);
+    const running = worker.run(() => {
+      this.#workers.delete(session);
+      this.#failing.delete(worker);
+      this.#changed.wake();
+    });
+    this.#running.add(running);
+    void running.then(() => this.#running.delete(running));
+  }
+
+  /** Runs `task` once there's room in memory, unless the turn ends first. */
+  async #whenRoom(task: () => void | Promise<void>, maxSessions = Infinity): Promise<void> {
+    while (!this.#context.ended.aborted) {
+      if (this.#length >= MAX_LENGTH) this.#freeMemory();
+      if (this.#length < MAX_LENGTH && this.#workers.size < maxSessions) {
+        await task();
+        return;
+      }
+      await this.#changed.wait();
+    }
+  }
+
+  #freeMemory(): void {
+    let keptLength = 0;
+    for (const worker of this.#failing) {
+      if (worker.isIdle) {
+        worker.unload();
+        if (keptLength + worker.queue.length > MAX_UNREPLAYABLE_LENGTH) worker.dropUnreplayable();
+        keptLength += worker.queue.length;
+      }
+      if (!worker.isIdle || worker.queue.length === 0) this.#failing.delete(worker);
+    }
+  }
+
+  async #limitCalls<T>(task: () => Promise<T>): Promise<T> {
+    if (this.#calls < MAX_CALLS) this.#calls += 1;
+    else await new Promise<void>((resolve) => this.#waitingCalls.push(resolve));
+    try {
+      return await task();
+    } finally {
+      // The slot passes straight to the call that has waited longest.
+      const next = this.#waitingCalls.shift();
+      if (next === undefined) this.#calls -= 1;
+      else next();
+    }
+  }
+}

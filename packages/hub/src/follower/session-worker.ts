@@ -1,0 +1,220 @@
+import type { WireEvent } from '@aepkit/envelope';
+import { backgroundTimers, delay, notify, within } from '@aepkit/utils';
+import { backoffMs } from '@aepkit/utils/http';
+
+import { type LogOffset, replayRemaining } from '../event-log.js';
+import { BACKOFF, type Entry, type TurnContext } from './contracts.js';
+import { evictedError, isNextEvicted, onlyInMemoryError, overflowError } from './losses.js';
+import { SessionQueue } from './session-queue.js';
+
+/** `close` only waits a few seconds. */
+const CLOSING_BACKOFF = { ...BACKOFF, maxMs: 1000 };
+
+/** A call that threw `error`, or that timed out if `error` is absent. */
+export interface CallFailure {
+  readonly wire: WireEvent;
+  /** How many calls for this Event have failed, including this one. */
+  readonly attempts: number;
+  readonly error?: unknown;
+}
+
+export interface SessionHandling {
+  readonly handler: (wire: WireEvent) => unknown;
+  /** A call that takes longer counts as failed, unless it still succeeds. */
+  readonly timeoutMs: number;
+  readonly onFailure: (failure: CallFailure) => void;
+}
+
+/** What the workers of a turn share. */
+export interface WorkerContext extends TurnContext, SessionHandling {
+  /** Runs a call, once there aren't too many others. */
+  readonly limitCalls: <T>(task: () => Promise<T>) => Promise<T>;
+  /** Runs a read from the log, once there's memory for its result. */
+  readonly limitReads: (task: () => Promise<void>) => Promise<void>;
+  /** Call it with each change in `queue.length`. */
+  readonly onResize: (change: number) => void;
+  /** Call it when `isIdle` has become true. */
+  readonly onIdle: (worker: SessionWorker) => void;
+}
+
+/** The calls for one Event. */
+interface Attempts {
+  readonly offset: LogOffset | undefined;
+  failures: number;
+  /** A call that has timed out can still set this. */
+  hasSucceeded: boolean;
+}
+
+/** Handles one session's Events in order, and retries each until it succeeds. */
+export class SessionWorker {
+  readonly queue: SessionQueue;
+  readonly #context: WorkerContext;
+  /** For the first Event in the queue, even while that's unloaded. */
+  #attempts: Attempts | undefined;
+  /** Set between a failure and its retry. Aborting it ends the wait. */
+  #backoff: AbortController | undefined;
+  /** The worst that has been reported since the session last caught up with the log. */
+  #reported: 'nothing' | 'only-in-memory' | 'lost' = 'nothing';
+
+  constructor(context: WorkerContext, session: string | undefined) {
+    this.#context = context;
+    this.queue = new SessionQueue(session);
+  }
+
+  /** Whether no call or read is in progress or due, so that Events may be taken from the queue. */
+  get isIdle(): boolean {
+    return this.#backoff !== undefined;
+  }
+
+  /** Resolves once the queue is empty, or its rest is left to the next turn. Never rejects. */
+  async run(onEmpty: () => void): Promise<void> {
+    const { ended, closing, log } = this.#context;
+    const { queue } = this;
+    while (!ended.aborted) {
+      // In the same tick as the check, or an Event could be added to a queue that nobody serves.
+      if (queue.first === undefined && queue.unread === undefined) {
+        onEmpty();
+        return;
+      }
+      const failures = await this.#step();
+      if (failures === 0) continue;
+      this.#backoff = new AbortController();
+      this.#context.onIdle(this);
+      if (closing.aborted && log.durable === true && queue.unreplayable === 0) return;
+      const ms = backoffMs(failures - 1, closing.aborted ? CLOSING_BACKOFF : BACKOFF);
+      if (!this.#context.ended.aborted) await delay(backgroundTimers, ms, this.#backoff.signal);
+      this.#backoff = undefined;
+    }
+  }
+
+  /** Ends the wait for a retry. */
+  wake(): void {
+    this.#backoff?.abort();
+  }
+
+  push(entry: Entry): void {
+    this.#resize(() => this.queue.push(entry));
+  }
+
+  /** Leaves the Events to the log, as far as it can replay them. The worker must be idle. */
+  unload(): void {
+    this.#resize(() => this.queue.unload());
+  }
+
+  /** Drops what `unload` has left in memory. The worker must be idle. */
+  dropUnreplayable(): void {
+    const { name, report } = this.#context;
+    const count = this.queue.unreplayable;
+    this.#resize(() => {
+      while (this.queue.first !== undefined) this.queue.shift();
+    });
+    this.#attempts = undefined;
+    report(overflowError(name, count));
+  }
+
+  /** The offset for `checkRetention`, unless the session is healthy or its loss is reported. */
+  get offsetToCheck(): LogOffset | undefined {
+    if (this.#reported === 'lost') return undefined;
+    const isFailing = (this.#attempts?.failures ?? 0) > 0;
+    return isFailing && this.#reported === 'nothing' ? this.queue.place : this.queue.unread?.after;
+  }
+
+  /** Reports it if the log has dropped an unhandled Event. Returns false if it was found intact. */
+  async checkRetention(): Promise<boolean> {
+    const { log, name, report } = this.#context;
+    const { session } = this.queue;
+    const after = this.offsetToCheck;
+    if (after === undefined || session === undefined) return true;
+    if (!(await isNextEvicted(log, after, { sessions: new Set([session]) }))) return false;
+    // The worker may have moved on during the check.
+    if (after !== this.offsetToCheck) return true;
+    if (after === this.queue.unread?.after) {
+      this.#reportLoss();
+    } else {
+      this.#reported = 'only-in-memory';
+      report(onlyInMemoryError(name, session));
+    }
+    return true;
+  }
+
+  /** Makes one call or one read. Returns how often the call has failed, or 0. */
+  async #step(): Promise<number> {
+    const { limitCalls, limitReads } = this.#context;
+    const entry = this.queue.first;
+    if (entry !== undefined) return await limitCalls(() => this.#attempt(entry));
+    await limitReads(() => this.#load());
+    return 0;
+  }
+
+  async #attempt({ wire, offset }: Entry): Promise<number> {
+    const { ended, timeoutMs, onFailure, onProgress } = this.#context;
+    if (ended.aborted) return 0;
+    if (this.#attempts === undefined || this.#attempts.offset !== offset) {
+      this.#attempts = { offset, failures: 0, hasSucceeded: false };
+    }
+    const attempts = this.#attempts;
+    const failure = attempts.hasSucceeded
+      ? undefined
+      : await within(backgroundTimers, timeoutMs, this.#call(wire, attempts));
+    // Another follower may have taken over, so this one's progress no longer counts.
+    if (this.#context.ended.aborted) return 0;
+    if (!attempts.hasSucceeded) {
+      attempts.failures += 1;
+      notify(onFailure, { wire, attempts: attempts.failures, ...failure });
+      return attempts.failures;
+    }
+    this.#attempts = undefined;
+    this.#resize(() => this.queue.shift());
+    onProgress();
+    return 0;
+  }
+
+  async #call(wire: WireEvent, attempts: Attempts): Promise<{ error: unknown } | undefined> {
+    try {
+      await this.#context.handler(wire);
+    } catch (error) {
+      return { error };
+    }
+    attempts.hasSucceeded = true;
+    if (attempts === this.#attempts) this.wake();
+    return undefined;
+  }
+
+  /** Reads the next page of `unread`. */
+  async #load(): Promise<void> {
+    const { log, ended, onProgress } = this.#context;
+    const { session = '', unread } = this.queue;
+    if (unread === undefined) return;
+    const { after } = unread;
+    // While an Event keeps failing, the rest would only be unloaded again.
+    const upTo = this.#attempts?.offset === after + 1 ? after + 1 : unread.upTo;
+    let entries: Entry[] = [];
+    for await (const chunk of replayRemaining(log, after, upTo, { sessions: new Set([session]) })) {
+      if (ended.aborted) return;
+      if (chunk === 'gap') this.#reportLoss();
+      else entries = chunk.flatMap((step) => (step.type === 'event' ? toEntry(step) : []));
+      if (entries.length > 0) break;
+    }
+    // A log may ignore the hint.
+    const wanted = entries.filter(({ wire }) => wire.event.session === session);
+    this.#resize(() => this.queue.load(wanted, entries.at(-1)?.offset ?? upTo));
+    if (this.queue.unread === undefined && this.#reported === 'lost') this.#reported = 'nothing';
+    onProgress();
+  }
+
+  #reportLoss(): void {
+    const { name, report } = this.#context;
+    if (this.#reported !== 'lost') report(evictedError(name, this.queue.session));
+    this.#reported = 'lost';
+  }
+
+  #resize(change: () => unknown): void {
+    const { length } = this.queue;
+    change();
+    this.#context.onResize(this.queue.length - length);
+  }
+}
+
+function toEntry({ wire, offset }: { wire: WireEvent; offset?: LogOffset }): Entry {
+  return { wire, offset };
+}

@@ -1,0 +1,294 @@
+import type { WireEvent } from '@aepkit/envelope';
+import { ReplayBuffer } from '@aepkit/replay-buffer';
+import { buildWire } from '@aepkit/testkit';
+import { withResolvers } from '@aepkit/utils';
+import fc from 'fast-check';
+import { afterEach, beforeEach, expect, it, vi } from 'vitest';
+
+import { type EventLog, memoryLog } from '../src/index.js';
+import { followSessions } from '../src/internal.js';
+
+beforeEach(() => void vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] }));
+afterEach(() => {
+  vi.useRealTimers();
+  vi.unstubAllGlobals();
+});
+
+const MEGABYTE = 'x'.repeat(1_000_000);
+const MAX_BACKOFF_MS = 30_000;
+
+/** An id such as `a.0` gives an Event's session and `seq`. With `.0`, it has no session. */
+function toWire(id: string, text = ''): WireEvent {
+  const [session, seq] = id.split('.');
+  const heartbeat = { type: 'agent.heartbeat', session: undefined, seq: undefined };
+  const position = session ? { session, seq: Number(seq) } : heartbeat;
+  return buildWire({ id, ...position, data: { text } });
+}
+
+const range = (count: number, toId: (index: number) => string): string[] =>
+  Array.from({ length: count }, (_, index) => toId(index));
+
+function durableLog(perSession = 10_000): EventLog {
+  const buffer = new ReplayBuffer({ perSession, maxSessions: Infinity, maxBytes: Infinity });
+  return { ...memoryLog(buffer), durable: true };
+}
+
+async function send(log: EventLog, ids: string[], text = ''): Promise<void> {
+  await log.append(ids.map((id) => toWire(id, text)));
+  await vi.advanceTimersByTimeAsync(0);
+}
+
+async function sendLarge(log: EventLog, ids: string[]): Promise<void> {
+  for (const id of ids) await send(log, [id], MEGABYTE);
+}
+
+/** Calls fail for the ids in `failing`. */
+function follow(log: EventLog, failingIds: string[] = [], before?: (id: string) => unknown) {
+  const failing = new Set(failingIds);
+  const handled: string[] = [];
+  const errors: unknown[] = [];
+  async function handler({ event: { id } }: WireEvent): Promise<void> {
+    await before?.(id);
+    if (failing.has(id)) throw new Error('down');
+    handled.push(id);
+  }
+  const handling = { handler, timeoutMs: 30_000, onFailure: () => undefined };
+  const follower = followSessions(log, 'test', handling, {
+    onError: (error) => errors.push(error),
+  });
+  async function recover(): Promise<void> {
+    failing.clear();
+    await vi.advanceTimersByTimeAsync(MAX_BACKOFF_MS);
+  }
+  return { failing, handled, errors, recover, close: () => follower.close() };
+}
+
+const withMessage = (text: string) => ({ message: expect.stringContaining(text) as string });
+
+it('a failing session with 40 MB waiting holds up no other, and catches up from the log', async () => {
+  const log = durableLog();
+  const replay = vi.spyOn(log, 'replay');
+  const { handled, errors, recover } = follow(log, ['a.0']);
+  const ids = range(40, (seq) => `a.${seq}`);
+  await sendLarge(log, ids);
+  await send(log, ['b.0']);
+  expect(handled).toEqual(['b.0']);
+  await recover();
+  await send(log, ['a.40']);
+  expect([handled, errors]).toEqual([['b.0', ...ids, 'a.40'], []]);
+  expect(replay).toHaveBeenCalledWith(expect.anything(), 40, { sessions: new Set(['a']) });
+});
+
+it('failing Events that together exceed the memory limit hold up no other session', async () => {
+  const log = durableLog();
+  const ids = range(20, (index) => `s${index}.0`);
+  const { handled, recover } = follow(log, ids);
+  await sendLarge(log, ids);
+  await vi.advanceTimersByTimeAsync(2000);
+  await send(log, ['b.0']);
+  expect(handled).toEqual(['b.0']);
+  await recover();
+  expect(handled.toSorted()).toEqual(['b.0', ...ids].toSorted());
+});
+
+it('at most 500 calls run at once, and beyond 10,000 sessions, Events wait in the log', async () => {
+  const log = durableLog();
+  const gate = withResolvers();
+  const called = new Set<string>();
+  const ids = range(10_000, (index) => `s${index}.0`);
+  const { handled, recover } = follow(log, ids, (id) => called.add(id) && gate.promise);
+  await vi.advanceTimersByTimeAsync(0);
+  await send(log, ids);
+  await send(log, ['b.0']);
+  expect(called.size).toBe(500);
+  gate.resolve();
+  await vi.advanceTimersByTimeAsync(0);
+  expect([called.size, handled]).toEqual([10_000, []]);
+  await recover();
+  expect(handled).toHaveLength(10_001);
+});
+
+it.each(['close', 'crash'])(
+  'after a %s, the next follower retries a failing session, and repeats no other',
+  async (stop) => {
+    const log = durableLog();
+    // Another object for the same log has its own leader, as after a restart.
+    const first = follow({ ...log }, ['a.1']);
+    await send(log, ['a.0', 'a.1', 'b.0', 'a.2', 'b.1']);
+    await (stop === 'close' ? first.close() : vi.advanceTimersByTimeAsync(3000));
+    expect(await log.bookmark('follow:test')).toBe('1');
+    const second = follow({ ...log });
+    await send(log, ['a.3']);
+    expect([second.handled, first.errors]).toEqual([['a.1', 'a.2', 'a.3'], []]);
+  },
+);
+
+it('a restart skips nothing if more sessions are failing than a bookmark can list', async () => {
+  const log = durableLog();
+  const ids = range(1000, (index) => `session-${index}.0`);
+  const first = follow(log, ids);
+  await send(log, ['a.0', ...ids]);
+  await first.close();
+  expect((await log.bookmark('follow-sessions:test'))?.length).toBeLessThan(10_000);
+  const second = follow(log);
+  await vi.advanceTimersByTimeAsync(0);
+  expect(second.handled.toSorted()).toEqual(ids.toSorted());
+});
+
+it.each(['{', '{"offset":1,"sessions":[1]}', '{"offset":9,"sessions":[]}'])(
+  'a follower skips nothing because of the saved sessions %s',
+  async (text) => {
+    const log = durableLog();
+    await log.setBookmark('follow:test', '0');
+    await log.setBookmark('follow-sessions:test', text);
+    await send(log, ['a.0']);
+    const { handled } = follow(log);
+    await vi.advanceTimersByTimeAsync(0);
+    expect([handled, await log.bookmark('follow-sessions:test')]).toEqual([['a.0'], '']);
+  },
+);
+
+it('Events that the log drops are reported, and still handled if they are in memory', async () => {
+  const log = durableLog(2);
+  const { handled, errors, recover } = follow(log, ['a.0']);
+  await send(log, ['a.0', 'a.1', 'b.0', 'b.1', 'b.2']);
+  await vi.advanceTimersByTimeAsync(5000);
+  expect(errors).toEqual([]);
+  await send(log, ['a.2']);
+  await vi.advanceTimersByTimeAsync(1000);
+  expect(errors).toMatchObject([withMessage('retrying from memory')]);
+  await recover();
+  expect([handled.slice(3), errors.length]).toEqual([['a.0', 'a.1', 'a.2'], 1]);
+});
+
+it('Events that were left to the log are reported once it drops them, and the rest follow', async () => {
+  const log = durableLog(20);
+  const ids = range(22, (seq) => `a.${seq}`);
+  const { handled, errors, recover } = follow(log, ids);
+  await send(log, ['a.0']);
+  await vi.advanceTimersByTimeAsync(100);
+  await sendLarge(log, ids.slice(1));
+  await vi.advanceTimersByTimeAsync(1000);
+  expect(errors).toMatchObject([withMessage('"a" were removed from the log')]);
+  await recover();
+  expect([handled, errors.length]).toEqual([ids.slice(2), 1]);
+});
+
+it("a failing Event without a session outlasts another session's overflow, but not its own", async () => {
+  const log = durableLog();
+  const { handled, errors, recover, failing } = follow(log, ['.0', 'a.0']);
+  await send(log, ['.0', '.1']);
+  await sendLarge(
+    log,
+    range(20, (seq) => `a.${seq}`),
+  );
+  await recover();
+  expect([handled.filter((id) => id.startsWith('.')), errors]).toEqual([['.0', '.1'], []]);
+
+  failing.add('.2');
+  await sendLarge(
+    log,
+    range(18, (index) => `.${index + 2}`),
+  );
+  expect(errors).toMatchObject([withMessage('17 in all')]);
+});
+
+it('close keeps retrying what a restart would lose, and reports what is left', async () => {
+  const log = memoryLog();
+  const { handled, errors, failing, close } = follow(log, ['a.0', 'b.0']);
+  await send(log, ['a.0', 'b.0']);
+  await vi.advanceTimersByTimeAsync(600_000);
+  const closed = close();
+  await vi.advanceTimersByTimeAsync(2000);
+  failing.delete('a.0');
+  await Promise.all([closed, vi.advanceTimersByTimeAsync(3000)]);
+  expect([handled, errors]).toMatchObject([['a.0'], [{ code: 'closed' }]]);
+  await vi.advanceTimersByTimeAsync(0);
+  expect(vi.getTimerCount()).toBe(0);
+});
+
+it("close reports an unhandled Event that even a durable log can't replay", async () => {
+  const log = durableLog();
+  const { errors, close } = follow(log, ['.0']);
+  await send(log, ['.0']);
+  await Promise.all([close(), vi.advanceTimersByTimeAsync(5000)]);
+  expect(errors).toMatchObject([withMessage('without a session')]);
+});
+
+it('a session catches up even if the log fails at first, and ignores the hint', async () => {
+  const inner = durableLog();
+  const first = follow(inner, ['a.0']);
+  await send(inner, ['a.0', 'b.0', 'a.1']);
+  await first.close();
+  const replay = vi.fn<EventLog['replay']>((from, upTo) => inner.replay(from, upTo));
+  replay.mockImplementationOnce(() => {
+    throw new Error('cut');
+  });
+  const { handled, errors } = follow({ ...inner, replay });
+  await vi.advanceTimersByTimeAsync(1000);
+  expect([handled, errors]).toMatchObject([['a.0', 'a.1'], [{ message: 'cut' }]]);
+});
+
+it('on Cloudflare Workers, a failing call is retried too', async () => {
+  vi.stubGlobal('navigator', { userAgent: 'Cloudflare-Workers' });
+  const log = memoryLog();
+  const { handled, recover } = follow(log, ['a.0']);
+  await send(log, ['a.0', 'a.1', 'b.0']);
+  await recover();
+  expect(handled).toEqual(['b.0', 'a.0', 'a.1']);
+});
+
+it('any mix of failures, overflows and restarts handles each Event once, in order', async () => {
+  const session = fc.constantFrom('a', 'b', 'c');
+  const step = fc.oneof(
+    { weight: 4, arbitrary: fc.record({ send: session, isLarge: fc.boolean() }) },
+    fc.record({ toggle: session }),
+    fc.record({ waitMs: fc.constantFrom(300, 2000) }),
+    fc.record({ restart: fc.constant(true) }),
+  );
+  // The limits only look at the length, and real Events of this size would take minutes.
+  const inflate = (wire: WireEvent): WireEvent =>
+    wire.event.data?.text === 'large' ? { ...wire, json: MEGABYTE.repeat(6) } : wire;
+
+  const steps = fc.array(step, { minLength: 20, maxLength: 60 });
+  const property = fc.asyncProperty(steps, async (steps) => {
+    const inner = durableLog();
+    const log: EventLog = {
+      ...inner,
+      onCommit: (listener) =>
+        inner.onCommit((batch) => listener({ ...batch, events: batch.events.map(inflate) })),
+    };
+    const down = new Set(['a']);
+    const sent: string[] = [];
+    const handled: string[] = [];
+    const of = (ids: string[], name: string) => ids.filter((id) => id.startsWith(name));
+    const start = () =>
+      follow(log, [], (id) => {
+        if (down.has(id.charAt(0))) throw new Error('down');
+        handled.push(id);
+      });
+    let follower = start();
+    for (const step of steps) {
+      if ('send' in step) {
+        sent.push(`${step.send}.${of(sent, step.send).length}`);
+        await send(log, sent.slice(-1), step.isLarge ? 'large' : '');
+      } else if ('toggle' in step) {
+        if (!down.delete(step.toggle)) down.add(step.toggle);
+      } else if ('waitMs' in step) {
+        await vi.advanceTimersByTimeAsync(step.waitMs);
+      } else {
+        await follower.close();
+        follower = start();
+      }
+    }
+    await vi.advanceTimersByTimeAsync(MAX_BACKOFF_MS);
+    for (const name of ['a', 'b', 'c']) {
+      if (!down.has(name)) expect(of(handled, name)).toEqual(of(sent, name));
+    }
+    down.clear();
+    await follower.recover();
+    await follower.close();
+    for (const name of ['a', 'b', 'c']) expect(of(handled, name)).toEqual(of(sent, name));
+  });
+  await fc.assert(property, { numRuns: 50 });
+});
