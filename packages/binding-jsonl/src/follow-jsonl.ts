@@ -20,10 +20,12 @@ import { type WakeReason, Watcher } from './watcher.js';
  * Follows a growing JSONL file (AEP-0003 §3.1). It survives rotation, deletion, truncation and
  * retargeted symlinks, and waits for a missing file to appear. After a rotation, the old file is
  * read to the end and then checked for late lines until it has been idle for `lateMs`. Compressed
- * files aren't read: a `lost` item tells you if one may hold lines that you haven't received.
+ * files aren't read: a `lost` item tells you if one may hold lines that you haven't received. If
+ * the file is replaced by a longer copy, as by rsync, only the new lines are read.
  *
  * Iteration ends, and all files are closed, when `signal` aborts or you break out of the loop. With
- * `live: false`, it ends after the existing lines. The follower never reads ahead of its caller.
+ * `live: false`, it ends after the existing lines, with a `tail` item if the last one has no line
+ * feed yet. The follower never reads ahead of its caller.
  *
  * @throws RangeError or TypeError if an option is invalid
  * @throws {@link JsonlFollowError} `invalid-position` if `from` is malformed; while iterating,
@@ -81,7 +83,9 @@ export class JsonlFollower implements AsyncIterable<FollowItem> {
     const saved = typeof from === 'object' ? from : undefined;
     // Until the first item, the open files may be past a loss that the caller hasn't heard of.
     if (saved !== undefined && !this.#hasYielded) return saved;
-    const late = this.#lateFiles.tails.map((tail) => tail.position());
+    // A resume would take the copy of a file for the file itself.
+    const lateFiles = this.#lateFiles.tails.filter((tail) => !tail.isContinued);
+    const late = lateFiles.map((tail) => tail.position());
     // While there's no current file, the newest late file takes its place.
     const position = this.#current?.position() ?? late.pop();
     if (position === undefined) return saved;
@@ -117,7 +121,7 @@ export class JsonlFollower implements AsyncIterable<FollowItem> {
         yield* this.#readCurrent();
         yield* this.#lateFiles.read();
         yield* this.#followPath(reason);
-        if (this.#settings.live === false) return;
+        if (this.#settings.live === false) return yield this.#current?.rest() ?? [];
       }
     } catch (cause) {
       throw followError(cause, this.#path);
@@ -228,6 +232,7 @@ export class JsonlFollower implements AsyncIterable<FollowItem> {
    * file. Without a next file, the latest rotated one becomes the current one.
    */
   async *#switchFile(rotatedFiles: readonly FileEntry[]): Batches {
+    let previous = this.#current;
     if (this.#current !== undefined) {
       yield* this.#readCurrent();
       yield [{ type: 'rotated', file: this.#current.id, offset: this.#current.offset }];
@@ -237,11 +242,15 @@ export class JsonlFollower implements AsyncIterable<FollowItem> {
 
     for (const file of rotatedFiles) {
       const tail = yield* this.#opener.openRotated(file);
-      if (tail !== undefined) yield* this.#readRotated([tail]);
+      if (tail === undefined) continue;
+      if (previous !== undefined) await tail.continueFrom(previous);
+      yield* this.#readRotated([tail]);
+      previous = tail;
     }
     this.#rotatedMs = this.#watcher.rotatedMs;
 
     const next = this.#next;
+    if (previous !== undefined) await next?.continueFrom(previous);
     this.#current = next ?? this.#lateFiles.takeNewest();
     this.#next = undefined;
     yield* this.#lateFiles.trim(this.#settings.maxLateFiles);

@@ -39,6 +39,8 @@ interface Delivered {
 export class Tail {
   readonly path: string;
   readonly stats: BigIntStats;
+  /** Whether a copy has taken over from this file. */
+  isContinued = false;
   readonly #file: FileHandle;
   readonly #maxLineBytes: number;
   #offset = 0;
@@ -84,6 +86,15 @@ export class Tail {
     const offset = from === 'end' ? await lastLineStart(this.#file, Number(this.stats.size)) : 0;
     await this.seek(offset);
     return true;
+  }
+
+  /** If this file is unread and starts as a copy of `previous`, skips what that has delivered. */
+  async continueFrom(previous: Tail): Promise<void> {
+    const { offset, line, window } = previous.#delivered;
+    if (offset === 0 || this.#offset > 0) return;
+    if (!window.equals(await readRange(this.#file, offset - window.length, offset))) return;
+    await this.seek(offset, line);
+    previous.isContinued = true;
   }
 
   get id(): string {
@@ -138,10 +149,10 @@ export class Tail {
     return [{ type: 'opened', file: this.id, path: this.path, offset, line }];
   }
 
-  /** Returns the incomplete last line of a file that will not be read again. */
+  /** Returns the incomplete last line of a file that this follower will not read again. */
   rest(): FollowItem[] {
     const tail = this.#reader.tail();
-    return tail === undefined ? [] : [{ ...tail, file: this.id }];
+    return tail === undefined || this.isContinued ? [] : [{ ...tail, file: this.id }];
   }
 
   close(): Promise<void> {

@@ -37,6 +37,10 @@ async function createLog(script: string) {
     move: (name) => fs.renameSync(path, name),
     shift: fs.renameSync,
     copy: (name) => write(name, fs.readFileSync(path)),
+    replace(name) {
+      write(`${name}-new`, `${fs.readFileSync(name, 'utf8')}${events[count++]!.json}\n`);
+      fs.renameSync(`${name}-new`, name);
+    },
     remove: (name) => fs.rmSync(name),
     // Unlike gzip, a script that uses zlib doesn't keep the modification time.
     zlib: pack,
@@ -71,6 +75,40 @@ async function createLog(script: string) {
   run(script);
   return { path, run, follow, [Symbol.asyncDispose]: () => dir[Symbol.asyncDispose]() };
 }
+
+describe('a log that is replaced by a longer copy', () => {
+  it.each([
+    ['replace', '0 1'],
+    ['add, replace', '0 1 2'],
+    ['replace, replace, add', '0 1 2 3'],
+    ['replace, move .1, add', '0 1 2'],
+  ])('after "%s", a follower yields "%s"', async (change, expected) => {
+    await using log = await createLog('add');
+    expect((await log.follow({}, { 0: change })).seen).toBe(expected);
+  });
+
+  it.each(['add', 'replace'])(
+    'a position from just after a replacement repeats nothing after "%s"',
+    async (change) => {
+      await using log = await createLog('add');
+      const { from } = await log.follow({}, { 0: 'replace' });
+      log.run(change);
+      expect((await log.follow({ from })).seen).toBe('2');
+    },
+  );
+
+  it('a line that the copy completes is not reported as incomplete', async () => {
+    await using log = await createLog('add');
+    fs.appendFileSync(log.path, events[1]!.json);
+    const types: string[] = [];
+    for await (const { type } of followJsonl(log.path, { live: false, maxLateFiles: 0 })) {
+      if (types.push(type) !== 2) continue;
+      fs.writeFileSync(`${log.path}-new`, `${fs.readFileSync(log.path, 'utf8')}\n`);
+      fs.renameSync(`${log.path}-new`, log.path);
+    }
+    expect(types).toEqual(['opened', 'event', 'rotated', 'opened', 'event']);
+  });
+});
 
 describe('a follower that resumes', () => {
   it.each([

@@ -15,7 +15,13 @@ import { JsonlLogsError } from './errors.js';
 import { walkLogs } from './find-logs.js';
 import { FolderIndex } from './folder-index.js';
 import { LogCursor, type LogPositionStore } from './log-cursor.js';
-import { type Line, readLines, type ReadLinesOptions, STANDARD_INPUT } from './read-lines.js';
+import {
+  type Line,
+  readLines,
+  type ReadLinesOptions,
+  readWholeFile,
+  STANDARD_INPUT,
+} from './read-lines.js';
 
 const MIN_POLL_INTERVAL_MS = 500;
 /** The poll interval is at least this many times the duration of the last scan. */
@@ -45,7 +51,8 @@ export interface FollowLogsOptions extends ReadLinesOptions {
   /** If set, starts this many Events from the end. */
   readonly last?: number | undefined;
   /**
-   * Set to `false` to end after the existing Events, instead of waiting for more.
+   * Set to `false` to end after the existing Events, instead of waiting for more. A last line then
+   * needs no line feed, unless a call with `positions` can still get it later.
    *
    * @defaultValue true
    */
@@ -133,6 +140,10 @@ class LogsFollower {
 
     const isFolder = stats?.isDirectory() === true;
     this.#base = isFolder ? await resolveParent(path) : path;
+    if (this.#isSinglePass && (isFolder || stats?.isFile() === true)) {
+      yield* this.#readAllOnce(isFolder);
+      return;
+    }
     // `takeLast` advances the cursor to the end of each log, so the second `yield*` doesn't repeat
     // any Events.
     if (last !== undefined && stats !== undefined) {
@@ -140,6 +151,36 @@ class LogsFollower {
       yield* await takeLast(existing, last, { byTime: isFolder });
     }
     yield* isFolder ? this.#followFolder() : this.#readLog(path, { live });
+  }
+
+  /** Nothing will continue from here, so a last line counts even without its line feed. */
+  get #isSinglePass(): boolean {
+    const { live, positions } = this.#options;
+    return live === false && positions === undefined && this.#start === 'start';
+  }
+
+  async *#readAllOnce(isFolder: boolean): AsyncGenerator<WireEvent> {
+    const { last } = this.#options;
+    const events = isFolder ? this.#readFolderOnce() : this.#readOnce(this.#root);
+    yield* last === undefined ? events : await takeLast(events, last, { byTime: isFolder });
+  }
+
+  #readOnce(path: string): AsyncGenerator<WireEvent> {
+    return this.#selectEvents(path, readWholeFile(path, this.#options));
+  }
+
+  async *#readFolderOnce(): AsyncGenerator<WireEvent> {
+    await this.#scan(0);
+    for (const [path, { files }] of this.#logs) {
+      if (this.#options.signal?.aborted === true) return;
+      try {
+        // A log may consist of rotated files alone.
+        if (files.includes(path)) yield* this.#readOnce(path);
+      } catch (error) {
+        if (!(error instanceof JsonlLogsError)) throw error;
+        this.#options.onNote?.(path, { type: 'unreadable', error });
+      }
+    }
   }
 
   async *#followFolder(): AsyncGenerator<WireEvent> {
@@ -233,15 +274,22 @@ class LogsFollower {
     const from = this.#cursor.positions.get(log) ?? this.#start;
     const options = defined({ from, live, watch: live, signal, maxLineBytes });
     const follower = followJsonl(path, { ...options, listSiblings });
-    return this.#selectEvents(path, this.#cursor.track(log, follower));
+    // While we follow, a later pass gets the rest of the line.
+    const isPending = (item: FollowItem | Line): boolean =>
+      item.type === 'tail' &&
+      this.#options.live !== false &&
+      item.file === follower.position()?.file;
+    return this.#selectEvents(path, this.#cursor.track(log, follower), isPending);
   }
 
   async *#selectEvents(
     path: string,
     items: AsyncIterable<FollowItem | Line>,
+    isIgnored?: (item: FollowItem | Line) => boolean,
   ): AsyncGenerator<WireEvent> {
     const { matches = () => true, onNote } = this.#options;
     for await (const item of items) {
+      if (isIgnored?.(item) === true) continue;
       if (item.type !== 'event') onNote?.(path, item);
       else if (matches(item)) yield item;
     }

@@ -1,7 +1,7 @@
 import { createReadStream } from 'node:fs';
 import { addAbortSignal, type Readable } from 'node:stream';
 
-import { type JsonlItem, JsonlReader } from '@aepkit/binding-jsonl/reader';
+import { type JsonlItem, JsonlReader, readJsonl } from '@aepkit/binding-jsonl/reader';
 import { timeMs } from '@aepkit/envelope';
 import { DEFAULT_MAX_BYTES } from '@aepkit/envelope/internal';
 
@@ -68,6 +68,26 @@ export async function* readLines(
     if (reader.tail() !== undefined) yield* reader.push(Buffer.from('\n')).map(toLine);
     const count = reader.skipped - reportedCount;
     if (count > 0) yield { file, type: 'skipped', line: reader.line, count };
+  }
+}
+
+/**
+ * Yields the items of a log that someone may still be writing. Unlike in {@link readLines}, a
+ * half-written last line or an unknown version isn't `invalid`.
+ *
+ * @throws {@link JsonlLogsError} `unreadable` if the file can't be read
+ */
+export async function* readWholeFile(
+  file: string,
+  { maxLineBytes, signal }: ReadLinesOptions,
+): AsyncGenerator<Line, void> {
+  try {
+    for await (const item of readJsonl(openInput(file, { signal }), { maxLineBytes })) {
+      if (signal?.aborted === true) return;
+      yield { file, ...item };
+    }
+  } catch (error) {
+    if (signal?.aborted !== true) throw readError(error, file);
   }
 }
 

@@ -37,6 +37,36 @@ describe('aep tail FILE', () => {
     expect((await tail(true)).stdout).toMatch(/ message=.{71}…\n$/);
   });
 
+  it.each([
+    ['logs/s.jsonl', [], 0],
+    ['logs', [], 0],
+    ['logs/s.jsonl', ['--lines', '2'], 1],
+    ['logs', ['--lines', '2'], 1],
+  ])('tail --no-follow %s %j shows a last line without a line feed', async (path, flags, start) => {
+    await using home = await tempDir();
+    const events = buildSession(3);
+    mkdirSync(home.file('logs'));
+    writeFileSync(home.file('logs/s.jsonl'), text(events).trimEnd());
+    const args = ['tail', '--no-follow', '--json', ...flags, home.file(path)];
+    const { stdout, stderr } = await aepIn(home.path).run(args);
+    expect([ids(stdout), stderr]).toEqual([idsOf(events.slice(start)), '']);
+  });
+
+  it('tail --no-follow reports a half-written last line, which --state keeps for later', async () => {
+    await using home = await tempDir();
+    const log = home.file('s.jsonl');
+    const events = buildSession(2);
+    const tail = (...flags: string[]) =>
+      aepIn(home.path).run(['tail', '--no-follow', '--json', ...flags, log]);
+    writeFileSync(log, text(events).slice(0, -20));
+    expect((await tail()).stderr).toContain(`${log}:2: not shown`);
+    const first = await tail('--state', home.file('state'));
+    expect(first.stderr).toContain(`${log}:2: not shown`);
+    appendFileSync(log, text(events).slice(-20));
+    const second = await tail('--state', home.file('state'));
+    expect(ids(first.stdout + second.stdout)).toEqual(idsOf(events));
+  });
+
   const STORE = 'postgres://app:tiger42@db/events';
 
   it.each([

@@ -26,6 +26,20 @@ it('followLogs reads the folder that writeLogs has written, or its last Events b
   await expect(readIds(dir.file('none'))).rejects.toMatchObject({ code: 'missing' });
 });
 
+it("followLogs waits silently for the rest of a folder's unfinished line", async () => {
+  await using dir = await tempDir();
+  await writeFile(dir.file('a.jsonl'), `${EVENTS[0]!.json}\n${EVENTS[2]!.json}`);
+  await writeFile(dir.file('b.jsonl'), `${EVENTS[1]!.json}\n`);
+  const seen: string[] = [];
+  for await (const { event } of followLogs(dir.path, {
+    onNote: (_, { type }) => seen.push(type),
+  })) {
+    seen.push(event.id);
+    if (event.id === 'b2') break;
+  }
+  expect(seen).toEqual(['opened', 'a1', 'opened', 'b2']);
+});
+
 it('followLogs continues at the stored positions', async () => {
   await using dir = await tempDir();
   let saved: LogPositions = {};
