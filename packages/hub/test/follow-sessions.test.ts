@@ -76,7 +76,35 @@ it('a failing session with 40 MB waiting holds up no other, and catches up from 
   await recover();
   await send(log, ['a.40']);
   expect([handled, errors]).toEqual([['b.0', ...ids, 'a.40'], []]);
-  expect(replay).toHaveBeenCalledWith(expect.anything(), 40, { sessions: new Set(['a']) });
+  expect(replay).toHaveBeenCalledWith(expect.anything(), expect.anything(), {
+    sessions: new Set(['a']),
+  });
+});
+
+it('sessions that are behind share their reads of the log', async () => {
+  const log = durableLog();
+  const ids = range(1000, (index) => `s${index % 100}.${Math.floor(index / 100)}`);
+  const first = follow(log, ids);
+  await send(log, ids);
+  await first.close();
+  const replay = vi.spyOn(log, 'replay');
+  const { handled } = follow(log);
+  await vi.advanceTimersByTimeAsync(0);
+  const bySession = (all: string[]) => Map.groupBy(all, (id) => id.split('.')[0]);
+  expect(bySession(handled)).toEqual(bySession(ids));
+  expect(replay.mock.calls.length).toBeLessThan(20);
+});
+
+it('of the sessions that share a read, only those that have lost Events are reported', async () => {
+  const log = durableLog(2);
+  const first = follow(log, ['a.0', 'b.0']);
+  await send(log, ['a.0', 'b.0', 'b.1', 'a.1']);
+  await first.close();
+  await send(log, ['b.2']);
+  const { handled, errors } = follow(log);
+  await vi.advanceTimersByTimeAsync(0);
+  expect(handled.toSorted()).toEqual(['a.0', 'a.1', 'b.1', 'b.2']);
+  expect(errors).toMatchObject([withMessage('session "b"')]);
 });
 
 it('failing Events that together exceed the memory limit hold up no other session', async () => {
@@ -227,6 +255,27 @@ it('a session catches up even if the log fails at first, and ignores the hint', 
   const { handled, errors } = follow({ ...inner, replay });
   await vi.advanceTimersByTimeAsync(1000);
   expect([handled, errors]).toMatchObject([['a.0', 'a.1'], [{ message: 'cut' }]]);
+});
+
+it("a session that's waiting for a read goes on if it gets an Event that the log has no room for", async () => {
+  const inner = durableLog();
+  const first = follow(inner, ['a.0']);
+  await send(inner, ['a.0']);
+  await first.close();
+  let commit: Parameters<EventLog['onCommit']>[0] = () => undefined;
+  const onCommit: EventLog['onCommit'] = (listener) => {
+    commit = listener;
+    return () => undefined;
+  };
+  const replay = vi.fn<EventLog['replay']>((from, upTo) => inner.replay(from, upTo));
+  replay.mockImplementationOnce(() => {
+    throw new Error('cut');
+  });
+  const { handled } = follow({ ...inner, onCommit, replay });
+  await vi.advanceTimersByTimeAsync(0);
+  commit({ events: [toWire('a.1')], admissions: ['unbuffered'], offset: 1 });
+  await vi.advanceTimersByTimeAsync(1000);
+  expect(handled.toSorted()).toEqual(['a.0', 'a.1']);
 });
 
 it('on Cloudflare Workers, a failing call is retried too', async () => {

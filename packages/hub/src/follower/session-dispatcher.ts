@@ -1,6 +1,7 @@
-import { Fifo, serial, Wakeup } from '@aepkit/utils';
+import { coalesced, Fifo, Wakeup } from '@aepkit/utils';
 
 import type { Dispatcher, Entry, Progress, TurnContext } from './contracts.js';
+import { rereadPage } from './reread.js';
 import { type SessionHandling, SessionWorker, type WorkerContext } from './session-worker.js';
 
 const MAX_CALLS = 500;
@@ -22,18 +23,22 @@ export class SessionDispatcher implements Dispatcher {
   readonly #running = new Set<Promise<void>>();
   /** Workers that may have memory to give up. */
   readonly #failing = new Set<SessionWorker>();
+  /** Workers that may be waiting for a read. */
+  readonly #reading = new Set<SessionWorker>();
   readonly #changed = new Wakeup();
   readonly #waitingCalls = new Fifo<() => void>();
   #calls = 0;
   #length = 0;
 
   constructor(turn: TurnContext, handling: SessionHandling) {
-    const enqueueRead = serial();
     this.#context = {
       ...turn,
       ...handling,
       limitCalls: (task) => this.#limitCalls(task),
-      limitReads: (task) => enqueueRead(() => this.#whenRoom(() => turn.retry(task))),
+      requestRead: (worker) => {
+        this.#reading.add(worker);
+        void this.#reread();
+      },
       onResize: (change) => {
         this.#length += change;
         if (change < 0) this.#changed.wake();
@@ -113,6 +118,36 @@ export class SessionDispatcher implements Dispatcher {
     });
     this.#running.add(running);
     void running.then(() => this.#running.delete(running));
+  }
+
+  /** Serves the session that's furthest behind first, so that it joins the others. */
+  readonly #reread = coalesced(async () => {
+    const { ended, retry } = this.#context;
+    while (this.#reading.size > 0 && !ended.aborted) {
+      await this.#whenRoom(() =>
+        retry(async () => {
+          const first = this.#findFirstReader();
+          if (first !== undefined)
+            await rereadPage(this.#context, first, [...this.#workers.values()]);
+        }),
+      );
+    }
+  });
+
+  /** Also forgets the workers that are no longer waiting. */
+  #findFirstReader(): SessionWorker | undefined {
+    let first: SessionWorker | undefined;
+    let lowest = Infinity;
+    for (const worker of this.#reading) {
+      const after = worker.queue.first === undefined ? worker.wanted?.after : undefined;
+      if (after === undefined) {
+        this.#reading.delete(worker);
+      } else if (after < lowest) {
+        first = worker;
+        lowest = after;
+      }
+    }
+    return first;
   }
 
   /** Runs `task` once there's room in memory, unless the turn ends first. */

@@ -1,11 +1,12 @@
 import type { WireEvent } from '@aepkit/envelope';
-import { backgroundTimers, delay, notify, within } from '@aepkit/utils';
+import { backgroundTimers, delay, notify, Wakeup, within } from '@aepkit/utils';
 import { backoffMs } from '@aepkit/utils/http';
 
-import { type LogOffset, replayRemaining } from '../event-log.js';
+import type { LogOffset } from '../event-log.js';
 import { BACKOFF, type Entry, type TurnContext } from './contracts.js';
 import { evictedError, isNextEvicted, onlyInMemoryError, overflowError } from './losses.js';
-import { SessionQueue } from './session-queue.js';
+import type { Rereader } from './reread.js';
+import { type Range, SessionQueue } from './session-queue.js';
 
 /** `close` only waits a few seconds. */
 const CLOSING_BACKOFF = { ...BACKOFF, maxMs: 1000 };
@@ -29,8 +30,8 @@ export interface SessionHandling {
 export interface WorkerContext extends TurnContext, SessionHandling {
   /** Runs a call, once there aren't too many others. */
   readonly limitCalls: <T>(task: () => Promise<T>) => Promise<T>;
-  /** Runs a read from the log, once there's memory for its result. */
-  readonly limitReads: (task: () => Promise<void>) => Promise<void>;
+  /** Asks for a call of `load`. */
+  readonly requestRead: (worker: SessionWorker) => void;
   /** Call it with each change in `queue.length`. */
   readonly onResize: (change: number) => void;
   /** Call it when `isIdle` has become true. */
@@ -46,13 +47,15 @@ interface Attempts {
 }
 
 /** Handles one session's Events in order, and retries each until it succeeds. */
-export class SessionWorker {
+export class SessionWorker implements Rereader {
   readonly queue: SessionQueue;
   readonly #context: WorkerContext;
   /** For the first Event in the queue, even while that's unloaded. */
   #attempts: Attempts | undefined;
   /** Set between a failure and its retry. Aborting it ends the wait. */
   #backoff: AbortController | undefined;
+  /** Ends the wait for a read. */
+  readonly #loaded = new Wakeup();
   /** The worst that has been reported since the session last caught up with the log. */
   #reported: 'nothing' | 'only-in-memory' | 'lost' = 'nothing';
 
@@ -61,9 +64,23 @@ export class SessionWorker {
     this.queue = new SessionQueue(session);
   }
 
-  /** Whether no call or read is in progress or due, so that Events may be taken from the queue. */
+  /** Whether it's waiting to retry, so that Events may be taken from the queue. */
   get isIdle(): boolean {
     return this.#backoff !== undefined;
+  }
+
+  get session(): string | undefined {
+    return this.queue.session;
+  }
+
+  get wanted(): Range | undefined {
+    const { unread } = this.queue;
+    if (unread === undefined || this.isIdle) return undefined;
+    if ((this.#attempts?.failures ?? 0) === 0) return unread;
+    // While an Event keeps failing, those after it would only be unloaded again.
+    if (this.queue.first !== undefined) return undefined;
+    const next = unread.after + 1;
+    return this.#attempts?.offset === next ? { after: unread.after, upTo: next } : unread;
   }
 
   /** Resolves once the queue is empty, or its rest is left to the next turn. Never rejects. */
@@ -87,13 +104,28 @@ export class SessionWorker {
     }
   }
 
-  /** Ends the wait for a retry. */
+  /** Ends the wait for a retry or a read. */
   wake(): void {
     this.#backoff?.abort();
+    this.#loaded.wake();
   }
 
   push(entry: Entry): void {
     this.#resize(() => this.queue.push(entry));
+    if (this.queue.first !== undefined) this.#loaded.wake();
+  }
+
+  load(entries: readonly Entry[], offset: LogOffset): void {
+    this.#resize(() => this.queue.load(entries, offset));
+    if (this.queue.unread === undefined && this.#reported === 'lost') this.#reported = 'nothing';
+    this.#context.onProgress();
+    this.#loaded.wake();
+  }
+
+  reportLoss(): void {
+    const { name, report } = this.#context;
+    if (this.#reported !== 'lost') report(evictedError(name, this.session));
+    this.#reported = 'lost';
   }
 
   /** Leaves the Events to the log, as far as it can replay them. The worker must be idle. */
@@ -129,7 +161,7 @@ export class SessionWorker {
     // The worker may have moved on during the check.
     if (after !== this.offsetToCheck) return true;
     if (after === this.queue.unread?.after) {
-      this.#reportLoss();
+      this.reportLoss();
     } else {
       this.#reported = 'only-in-memory';
       report(onlyInMemoryError(name, session));
@@ -139,10 +171,11 @@ export class SessionWorker {
 
   /** Makes one call or one read. Returns how often the call has failed, or 0. */
   async #step(): Promise<number> {
-    const { limitCalls, limitReads } = this.#context;
+    const { limitCalls, requestRead } = this.#context;
     const entry = this.queue.first;
     if (entry !== undefined) return await limitCalls(() => this.#attempt(entry));
-    await limitReads(() => this.#load());
+    requestRead(this);
+    await this.#loaded.wait();
     return 0;
   }
 
@@ -180,41 +213,9 @@ export class SessionWorker {
     return undefined;
   }
 
-  /** Reads the next page of `unread`. */
-  async #load(): Promise<void> {
-    const { log, ended, onProgress } = this.#context;
-    const { session = '', unread } = this.queue;
-    if (unread === undefined) return;
-    const { after } = unread;
-    // While an Event keeps failing, the rest would only be unloaded again.
-    const upTo = this.#attempts?.offset === after + 1 ? after + 1 : unread.upTo;
-    let entries: Entry[] = [];
-    for await (const chunk of replayRemaining(log, after, upTo, { sessions: new Set([session]) })) {
-      if (ended.aborted) return;
-      if (chunk === 'gap') this.#reportLoss();
-      else entries = chunk.flatMap((step) => (step.type === 'event' ? toEntry(step) : []));
-      if (entries.length > 0) break;
-    }
-    // A log may ignore the hint.
-    const wanted = entries.filter(({ wire }) => wire.event.session === session);
-    this.#resize(() => this.queue.load(wanted, entries.at(-1)?.offset ?? upTo));
-    if (this.queue.unread === undefined && this.#reported === 'lost') this.#reported = 'nothing';
-    onProgress();
-  }
-
-  #reportLoss(): void {
-    const { name, report } = this.#context;
-    if (this.#reported !== 'lost') report(evictedError(name, this.queue.session));
-    this.#reported = 'lost';
-  }
-
   #resize(change: () => unknown): void {
     const { length } = this.queue;
     change();
     this.#context.onResize(this.queue.length - length);
   }
-}
-
-function toEntry({ wire, offset }: { wire: WireEvent; offset?: LogOffset }): Entry {
-  return { wire, offset };
 }
