@@ -39,7 +39,10 @@ export async function rereadPage(
     if (context.ended.aborted) return;
     if (chunk === 'gap') {
       // Only a read for one session can tell whose Events are gone.
-      if (readers.size > 1) return await rereadPage(context, first, []);
+      if (readers.size > 1) {
+        await rereadPage(context, first, []);
+        return;
+      }
       first.reportLoss();
     } else {
       entries = chunk.flatMap((step) =>

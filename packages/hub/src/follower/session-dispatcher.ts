@@ -127,8 +127,9 @@ export class SessionDispatcher implements Dispatcher {
       await this.#whenRoom(() =>
         retry(async () => {
           const first = this.#findFirstReader();
-          if (first !== undefined)
+          if (first !== undefined) {
             await rereadPage(this.#context, first, [...this.#workers.values()]);
+          }
         }),
       );
     }
