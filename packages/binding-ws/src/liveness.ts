@@ -97,7 +97,7 @@ export class Liveness {
 
   #check(): void {
     // A consumer may pause. It gets no pings meanwhile, and TCP gives up on it if it has died.
-    const isPausedReader = this.#host.isConsumer && this.#isFull() && !this.#host.paused();
+    const isPausedReader = this.#host.isConsumer && this.#isFull();
     if (isPausedReader || this.#isPausedByUs()) this.#silentSince = performance.now();
 
     const timeout = this.#expiredTimeout();
