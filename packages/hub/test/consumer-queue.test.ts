@@ -429,7 +429,7 @@ describe('a replay', () => {
     await settle(200);
     expect(sink.ids).toEqual(idsOf([...before, ...during, before[0]!, idle!]));
     expect(connection.dropped).toBe(0);
-    expect(endpoint.log.replays.map(({ from }) => from.type)).toEqual(['all', 'offset']);
+    expect(endpoint.log.replays.map(({ from }) => from.type)).toEqual(['offset', 'all', 'offset']);
     const live = buildWire({ session: 's1', seq: 1_000 });
     await endpoint.publish(live);
     expect(sink.ids.at(-1)).toBe(live.event.id);

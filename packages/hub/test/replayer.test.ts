@@ -240,7 +240,7 @@ describe('a replay that ends', () => {
     const sink = new TestSink(3);
     const connection = endpoint.hub.connect({ sink, principal: EVERYTHING });
     const { done } = connection.subscribe({ id: 's', from: 'all' });
-    await settle();
+    await settle(20);
     connection.close();
     await done;
     sink.drain(Infinity);

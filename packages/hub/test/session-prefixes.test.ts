@@ -78,7 +78,7 @@ it.each<[string, Partial<SubscribeRequest>, string[]]>([
   const { sink, sessions } = await subscribe(hub, request);
   expect(sessions()).toEqual(OWN);
   expect(sink.markers.map(({ session }) => session)).toEqual(gaps);
-  expect(replay.mock.calls[0]?.[2]).toEqual(KIM.only);
+  expect(replay.mock.lastCall?.[2]).toEqual(KIM.only);
 });
 
 it("a replay from a cursor has only the reader's Events", async () => {

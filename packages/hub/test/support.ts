@@ -235,8 +235,12 @@ export class TestLog implements EventLog {
     if (from.type === 'offset') {
       const all = [...this.#held.values()].flat().sort((a, b) => a.order - b.order);
       const isAhead = ({ order }: Held) => order > from.offset && order <= upTo;
-      if (from.skipEvicted !== true && [...this.#evicted.values()].some(isAhead))
-        {throw evictedError();}
+      if (
+        from.skipEvicted !== true &&
+        [...this.#evicted.values()].some(({ order }) => order > from.offset)
+      ) {
+        throw evictedError();
+      }
       for (const { wire, order } of all.filter(isAhead)) {
         yield { ...this.#still(wire), offset: order };
       }

@@ -27,8 +27,8 @@ export class AllSessionsReplay implements ReplaySource {
   readonly #finished = new Set<string>();
   /** The session that's being read. */
   #current: { readonly session: string; readonly progress: SessionProgress } | undefined;
-  /** How far the log has got, if it has chosen log order by itself. */
-  #offset: LogOffset | undefined;
+  /** Where the rest starts. It only moves if the log has chosen log order by itself. */
+  #offset: LogOffset = 0;
   #hasRoomForNotes = true;
   #rest: OffsetReplay | undefined;
   #wasOvertaken = false;
@@ -51,28 +51,23 @@ export class AllSessionsReplay implements ReplaySource {
 
   /** Sets `#rest`, unless it reaches the end. */
   async *#readSessions(hint: ReplayHint): AsyncGenerator<Iterable<Step>> {
-    // If this never changes, the caller has stopped the generator.
-    let outcome: 'stopped' | 'done' | 'overtaken' | 'out-of-room' = 'stopped';
+    // The rest has to report whatever is evicted from now on, but nothing that's already gone.
+    this.#offset = await findStart(this.#log, this.#upTo);
+    let isDone = false;
     try {
       for await (const page of this.#log.replay({ type: 'all' }, this.#upTo, hint)) {
         yield this.#pass(page);
-        if (!this.#hasRoomForNotes) break;
+        if (!this.#hasRoomForNotes) return;
       }
-      outcome = this.#hasRoomForNotes ? 'done' : 'out-of-room';
+      isDone = true;
     } catch (error) {
-      outcome = isEvicted(error) ? 'overtaken' : 'done';
-      if (outcome === 'done') throw error;
+      // The rest finds out whether Events are really gone, or only missing from a cache.
+      if (!isEvicted(error)) throw error;
     } finally {
-      if (outcome !== 'done') await this.#switchToLogOrder();
+      this.#current?.progress.releaseEvent();
+      const range = { offset: this.#offset, upTo: this.#upTo };
+      if (!isDone) this.#rest = new OffsetReplay(this.#log, range);
     }
-    if (outcome === 'overtaken') yield this.#markRepeats([{ type: 'evicted', isNew: true }]);
-  }
-
-  /** Starts at what's stored now, so that only a later eviction counts as a loss. */
-  async #switchToLogOrder(): Promise<void> {
-    this.#current?.progress.releaseEvent();
-    const offset = this.#offset ?? (await findStart(this.#log, this.#upTo));
-    this.#rest = new OffsetReplay(this.#log, { offset, upTo: this.#upTo });
   }
 
   /** No later Event shows that a session has lost its end, but a resume by position would. */

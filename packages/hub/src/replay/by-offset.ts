@@ -52,7 +52,7 @@ export class OffsetReplay implements ReplaySource {
         this.#attempts += 1;
         if (!isEvicted(error) || this.#attempts >= MAX_ATTEMPTS) throw error;
         this.#skipsEvicted = true;
-        yield [{ type: 'evicted', isNew: from.skipEvicted }];
+        yield [{ type: 'evicted' }];
       }
     }
     if (!this.#hasLossBefore(this.#upTo + 1)) return;

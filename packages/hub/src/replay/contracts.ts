@@ -25,8 +25,6 @@ interface UpstreamLoss {
 /** The log no longer has some Events that were ahead. */
 interface Eviction {
   readonly type: 'evicted';
-  /** False if they may have been gone at the previous report. */
-  readonly isNew: boolean;
 }
 
 /** An Event that was sent before. Passing it is progress, too. */

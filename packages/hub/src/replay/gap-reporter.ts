@@ -14,7 +14,6 @@ export class GapReporter {
   readonly #backlog: Backlog | undefined;
   /** Gaps that have no Event between them are reported as one. */
   #isAfterGap = false;
-  #hasReportedEviction = false;
   /** The last position that was sent. */
   #latest: SourcePosition | undefined;
 
@@ -38,9 +37,7 @@ export class GapReporter {
       this.#sendGap();
     } else {
       this.#backlog?.recordEviction(this.#latest);
-      // One report covers all that was gone by then, however often the replay resumes.
-      if (notice.isNew || !this.#hasReportedEviction) this.#sendGap();
-      this.#hasReportedEviction = true;
+      this.#sendGap();
     }
   }
 

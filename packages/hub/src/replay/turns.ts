@@ -35,8 +35,7 @@ export interface Applicant {
 
 interface Line {
   readonly key: string;
-  /** It only gets a turn while fewer than this are running in all lines. */
-  readonly limit: number;
+  readonly isShort: boolean;
   readonly running: Set<Applicant>;
   readonly waiting: Set<Applicant>;
   servesNewest: boolean;
@@ -53,6 +52,8 @@ export class ReplayTurns {
   /** In the order in which they're served next. */
   readonly #lines = new Map<string, Line>();
   readonly #running = new Set<Applicant>();
+  /** How many of those aren't short. */
+  #longCount = 0;
   #waitingCount = 0;
 
   /** Joins a line. The turn may start at once. Pass a new object each time. */
@@ -78,7 +79,12 @@ export class ReplayTurns {
   }
 
   get #isOversubscribed(): boolean {
-    return this.#waitingCount > 0 && this.#running.size >= MAX_TURNS;
+    return this.#waitingCount > 0 && !this.#hasRoom(false);
+  }
+
+  #hasRoom(isShort: boolean): boolean {
+    if (this.#running.size >= MAX_TURNS + RESERVED_TURNS) return false;
+    return isShort || this.#longCount < MAX_TURNS;
   }
 
   #end(line: Line, applicant: Applicant): void {
@@ -88,19 +94,21 @@ export class ReplayTurns {
     if (line.running.size + line.waiting.size === 0) this.#lines.delete(line.key);
     if (wasWaiting) return;
     this.#running.delete(applicant);
+    if (!line.isShort) this.#longCount -= 1;
     for (const next of this.#lines.values()) if (this.#serve(next)) break;
   }
 
   /** Starts a turn of a line if there's room, and moves that line to the back. */
   #serve(line: Line): boolean {
-    if (line.running.size >= MAX_LINE_TURNS || this.#running.size >= line.limit) return false;
-    const next = findNext(line);
+    if (line.waiting.size === 0 || line.running.size >= MAX_LINE_TURNS) return false;
+    const next = this.#hasRoom(line.isShort) ? findNext(line) : undefined;
     if (next === undefined) return false;
     line.servesNewest = !line.servesNewest;
     line.waiting.delete(next);
     this.#waitingCount -= 1;
     line.running.add(next);
     this.#running.add(next);
+    if (!line.isShort) this.#longCount += 1;
     this.#lines.delete(line.key);
     this.#lines.set(line.key, line);
     if (this.#isOversubscribed) this.#notifyRunning();
@@ -114,8 +122,13 @@ export class ReplayTurns {
 }
 
 function createLine(key: string, pace: Pace): Line {
-  const limit = pace === 'short' ? MAX_TURNS + RESERVED_TURNS : MAX_TURNS;
-  return { key, limit, running: new Set(), waiting: new Set(), servesNewest: false };
+  return {
+    key,
+    isShort: pace === 'short',
+    running: new Set(),
+    waiting: new Set(),
+    servesNewest: false,
+  };
 }
 
 function findNext({ waiting, servesNewest }: Line): Applicant | undefined {

@@ -122,6 +122,18 @@ it('a consumer with cursors hears of a second eviction in the same catch-up', as
   expect(sink.story.join(' ')).toBe('a0 (gap) a2 a3 a4 a5 (gap) b1 b2 b3 b4');
 });
 
+it('a consumer with cursors hears of a second eviction, after it has lost its turn', async () => {
+  const { subscribe, publish, crowd } = replayingHub({ perSession: 4 }, TINY_QUEUE);
+  const { sink } = await subscribe({ cursor: '' }, 1);
+  await publish(...events('a0 a1 a2 a3 a4 a5'));
+  sink.drain(1);
+  await settle();
+  await crowd();
+  await publish(...events('a6 a7'));
+  await readAll(sink);
+  expect(sink.story.join(' ')).toBe('a0 (gap) a2 (gap) a4 a5 a6 a7');
+});
+
 it('a consumer that stays behind still gets the Events that no replay includes', async () => {
   const { subscribe, publish } = replayingHub({}, { maxQueuedBytes: 3000 });
   const { sink } = await subscribe({}, 1);

@@ -58,6 +58,14 @@ describe('ReplayTurns', () => {
     ]);
   });
 
+  it('gives a long replay its turn among any number of short ones', () => {
+    const turns = new ReplayTurns();
+    const short = Array.from({ length: 60 }, (_, i) => turns.take(applicant(`s${i % 3}`, 'short')));
+    const long = turns.take(applicant('kim', 'fast'));
+    for (const turn of short.slice(0, 4)) turn.end();
+    expect(long.hasStarted).toBe(true);
+  });
+
   it('gives a turn to the next in line if the first has left, however often that ends', () => {
     const turns = new ReplayTurns();
     const take = () => turns.take(applicant('kim', 'new'));
@@ -102,8 +110,9 @@ describe.each(KINDS)('a replay %s', (_, request) => {
     const wires = buildSession(9, { session: 'a' });
     await publish(...wires);
     const { sink } = await subscribe(request, 1);
+    replays.started = 0;
     for (const _ of wires) await readOne(sink);
-    expect([sink.story, replays.started]).toEqual([idsOf(due(wires)), 1]);
+    expect([sink.story, replays.started]).toEqual([idsOf(due(wires)), 0]);
   });
 
   it('sends each Event once if it gives up its page after each, also with ties and commands', async () => {
@@ -131,14 +140,16 @@ describe.each(KINDS)('a replay %s', (_, request) => {
   });
 
   it.each([
-    ['keeps', false],
-    ['has given up', true],
-  ])('tells of an eviction and goes on, if it %s its page', async (_, isCrowded) => {
+    ['keeps', 'never'],
+    ['has given up', 'before'],
+    ['then gives up', 'after'],
+  ])('tells of an eviction and goes on, if it %s its page', async (_, crowded) => {
     const { publish, subscribe, crowd } = replayingHub({ perSession: 8 });
     await publish(...Array.from({ length: 8 }, (_, seq) => numbered('a', seq)));
     const { sink } = await subscribe(request, 2);
-    if (isCrowded) await crowd();
+    if (crowded === 'before') await crowd();
     await publish(...Array.from({ length: 6 }, (_, i) => numbered('a', 8 + i)));
+    if (crowded === 'after') await crowd();
     sink.drain(Infinity);
     await expect.poll(() => sink.story.at(-1)).toBe('a13');
     const notice = request.cursor === undefined ? '(a from 6)' : '(gap)';

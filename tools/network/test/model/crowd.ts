@@ -24,7 +24,8 @@ export function createCrowdedHub(options: HubOptions): Hub {
 
   function subscribe(name: string, session: string): void {
     const sink = callbackSink(() => undefined);
-    const request = { id: 's', from: 'all', live: false, filter: { value: { session } } } as const;
+    const from = [{ session, epoch: 0, seq: 0 }];
+    const request = { id: 's', from, live: false, filter: { value: { session } } };
     hub.connect({ sink, principal: principal(name) }).subscribe(request);
   }
 
