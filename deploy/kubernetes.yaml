@@ -52,8 +52,6 @@ spec:
               value: '::' # IPv4 and IPv6
             - name: AEP_TOKEN_FILE
               value: /secrets/tokens
-            - name: AEP_STORE_MB
-              value: '8000'
           ports:
             - name: http
               containerPort: 8787

@@ -59,7 +59,7 @@ export function rejectUnused(
   chosen?: Plugin,
 ): void {
   const { 'store-password-file': password, 'store-mb': mb, 'min-free-mb': minFree } = settings;
-  const forFolders = { 'store-mb': mb, 'min-free-mb': minFree, synchronous: SYNCHRONOUS };
+  const forFolders = { 'store-mb': mb, 'min-free-mb': minFree };
   const otherStores = plugins.filter((each) => each !== chosen && isOnlyAStore(each));
   const unused = [
     chosen === undefined ? { 'store-password-file': password } : forFolders,

@@ -139,7 +139,6 @@ it.each([
   ['mine-copies', 3, POSTGRES],
   ['store-mb', 512, POSTGRES],
   ['store-mb', 512, 'mine://a'],
-  ['synchronous', 'normal', POSTGRES],
   ['min-free-mb', 500, POSTGRES],
   ['buffer-bytes', 2 ** 20, POSTGRES],
 ])('%s = %j is an error with the store %s, even in a dry run', async (key, value, store) => {
