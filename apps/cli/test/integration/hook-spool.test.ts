@@ -120,7 +120,8 @@ describe('hook calls without a monitor', () => {
 
 /** Answers every call with the same status, in the form that a monitor uses. */
 function answering(home: string, status: number): Promise<FakeMonitor> {
-  const body = status < 300 ? '{"accepted":1}' : '{"error":"whatever","detail":"no"}';
+  const error = { 400: 'invalid-payload', 404: 'unknown-agent' }[status] ?? 'whatever';
+  const body = status < 300 ? '{"accepted":1}' : `{"error":"${error}","detail":"no"}`;
   const head = `content-type: application/json\r\ncontent-length: ${body.length}`;
   const response = `HTTP/1.1 ${status} Whatever\r\n${head}\r\n\r\n${body}`;
   return fakeMonitor(home, (socket) => void socket.end(response));

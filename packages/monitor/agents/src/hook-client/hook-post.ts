@@ -33,16 +33,28 @@ const MAX_DECISION_BYTES = 262_144;
 /** How much longer than `approvalWaitMs` the monitor may take to respond. */
 export const APPROVAL_SLACK_MS = 3000;
 
+/** The monitor's codes for a call that it will never take. A proxy's errors can look much alike. */
+const VERDICTS: ReadonlySet<string> = new Set([
+  'invalid-event',
+  'invalid-key',
+  'invalid-payload',
+  'invalid-record',
+  'not-held',
+  'session-taken',
+  'unknown-agent',
+  'unsupported-media-type',
+]);
+
 /** An error response from the monitor, or from a proxy in front of it. */
 export class StatusError extends Error {
   readonly status: number;
-  /** Only the monitor can tell that a call itself is at fault. */
-  readonly isFromMonitor: boolean;
+  /** Whether the monitor has said that the call itself is at fault. */
+  readonly isVerdict: boolean;
 
   constructor({ host }: URL, status: number, body: string) {
     super(`${host} responded with ${status}: ${body}`);
     this.status = status;
-    this.isFromMonitor = /\{"error":"[\w-]+","detail":/.test(body);
+    this.isVerdict = VERDICTS.has(/\{"error":"([\w-]+)","detail":/.exec(body)?.[1] ?? '');
   }
 }
 

@@ -6,9 +6,6 @@ import { report } from './report.js';
 /** `rejected` is final, while a call that `failed` may succeed later or with another token. */
 export type SendResult = 'accepted' | 'too-large' | 'rejected' | 'failed';
 
-/** Client errors worth retrying: a wrong token, a timeout, Too Early and Too Many Requests. */
-const TEMPORARY_STATUSES = [401, 403, 408, 425, 429];
-
 /** Sends a new call and, if it's a request that may be held, awaits the decision. Never rejects. */
 export async function sendCall(call: HookCall, request: HookRequest): Promise<SendResult> {
   const { target, idempotencyKey, approvalWaitMs } = call;
@@ -28,8 +25,7 @@ export async function sendCall(call: HookCall, request: HookRequest): Promise<Se
   }
 }
 
-function classifyStatus({ status, isFromMonitor }: StatusError): SendResult {
+function classifyStatus({ status, isVerdict }: StatusError): SendResult {
   if (status === 413) return 'too-large';
-  const isClientError = isFromMonitor && status >= 400 && status < 500;
-  return isClientError && !TEMPORARY_STATUSES.includes(status) ? 'rejected' : 'failed';
+  return isVerdict ? 'rejected' : 'failed';
 }

@@ -13,7 +13,7 @@ import { forwardRecord } from '../../src/hook-client/hook-record.js';
 import { findHookTarget, type HookCall } from '../../src/hook-client/hook-target.js';
 
 /** A monitor that lets no request wait gets it again as an ordinary call. */
-const REFUSAL = '{"error":"invalid-hook","detail":""}';
+const REFUSAL = '{"error":"invalid-record","detail":""}';
 
 /** Passes a hook call to a monitor, and returns the first body that it receives. */
 async function send(

@@ -15,7 +15,11 @@ it.each([
   [200, 'application/json', '{"login":"/sso"}', 'failed'],
   [302, 'text/html', '', 'failed'],
   [404, 'text/html', '<html>This tunnel is offline', 'failed'],
-  [400, 'application/json', '{"error":"invalid-hook","detail":"not JSON"}', 'rejected'],
+  [404, 'application/json', '{"error":"not_found","detail":"no route"}', 'failed'],
+  [400, 'application/json', '{"error":"bad-request","detail":"no upstream"}', 'failed'],
+  [400, 'application/json', '{"error":"invalid-payload","detail":"not JSON"}', 'rejected'],
+  [409, 'application/json', '{"error":"session-taken","detail":"not yours"}', 'rejected'],
+  [412, 'application/json', '{"error":"not-held","detail":"cannot wait"}', 'rejected'],
 ])('a call that gets %i in %s with %j is %s', async (status, type, body, result) => {
   needs('sh');
   await using dir = await tempDir();

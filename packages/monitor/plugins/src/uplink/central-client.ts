@@ -124,7 +124,8 @@ function toCentralError(
 
   // An invalid Event is reported with its index. Any other 400 concerns the request itself, so the
   // same Events are retried.
-  const isAboutEvents = status === 413 || (status === 400 && body.index !== undefined);
+  const isInvalidEvent = body.error === 'invalid-event' && body.index !== undefined;
+  const isAboutEvents = status === 413 || (status === 400 && isInvalidEvent);
   return new CentralError(
     isAboutEvents ? 'events-rejected' : 'request-rejected',
     `it responded with ${status} (${detail}). ${ADVICE[status] ?? 'The uplink will retry'}`,
