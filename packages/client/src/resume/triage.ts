@@ -1,15 +1,20 @@
+import type { WireEvent } from '@aepkit/envelope';
+
 /**
- * How many later Events one round may probe with. It grows slowly, by one for each fruitless round,
- * because a probe arrives out of order if a gateway happens to recover just before it.
+ * How many later Events each round may probe with. The first rounds give a gateway time to recover,
+ * because a probe arrives out of order if that happens just before it.
  */
-const MIN_PROBES = 1;
-const MAX_PROBES = 32;
+const PROBES_BY_ROUND = [0, 0, 0, 4, 16, 64, 256];
+const LAST_ROUND = PROBES_BY_ROUND.length - 1;
+
+/** Limits what a single lucky request during an outage can cost. */
+const DROPS_PER_ACCEPTANCE = 3;
 
 /**
  * - `idle`: nothing is in doubt, so whole batches go out.
- * - `bisect`: `left` Events of a refused batch remain, and go out `length` at a time.
- * - `probe`: every Event before `index` was refused alone, so that one tests the endpoint.
- * - `confirm`: a probe was accepted, so the `left` Events before it get one last try each.
+ * - `bisect`: `left` Events of the last refused request remain, and go out `length` at a time.
+ * - `probe`: the Event at `index` tests the endpoint, after `count` others in this round.
+ * - `confirm`: a probe was accepted, so up to `left` suspects get one last try each.
  * - `recheck`: a round has proved nothing, so the next starts with the oldest Event.
  */
 type State =
@@ -20,7 +25,12 @@ type State =
       readonly left: number;
       readonly followsSuccess: boolean;
     }
-  | { readonly type: 'probe'; readonly index: number; readonly left: number }
+  | {
+      readonly type: 'probe';
+      readonly index: number;
+      readonly count: number;
+      readonly followsSuccess: boolean;
+    }
   | { readonly type: 'confirm'; readonly left: number };
 
 /**
@@ -37,13 +47,16 @@ export type TriageStep = 'continue' | 'wait' | 'drop';
  * app that refuses one Event, or from a gateway that refuses them all. So an Event is only dropped
  * if, since it was first refused, another was accepted and it was then refused alone.
  *
- * Indexes count from the oldest pending Event. Probes go in order, so that an Event only overtakes
- * those that were refused alone.
+ * Indexes count from the oldest pending Event. A round first probes with another session, and then
+ * in order, so that within its session, an Event only overtakes those that were refused alone.
  */
 export class Triage {
+  /** Set this when time is running out. The round then tries every Event, and clears it. */
+  isUrgent = false;
   #state: State = { type: 'idle' };
-  #nextProbe = 1;
-  #probesPerRound = MIN_PROBES;
+  /** How many of the oldest Events were refused alone. */
+  #suspects = 0;
+  #round = 0;
 
   get isActive(): boolean {
     return this.#state.type !== 'idle';
@@ -51,8 +64,10 @@ export class Triage {
 
   /** Returns which of the `pending` Events to send next. Only a lone Event starts above 0. */
   range(pending: number): { readonly start: number; readonly length: number } {
-    // A full queue may have dropped Events since the last request.
-    if (this.#state.type === 'probe' && this.#state.index >= pending) this.interrupt();
+    if (this.#state.type === 'probe' && this.#state.index >= pending) {
+      // There's no Event to probe with, so the last acceptance is all that we have to go by.
+      this.#state = this.#state.followsSuccess ? { type: 'confirm', left: 1 } : { type: 'recheck' };
+    }
     const state = this.#state;
     if (state.type === 'idle') return { start: 0, length: Infinity };
     if (state.type === 'bisect') return { start: 0, length: Math.min(state.length, state.left) };
@@ -63,66 +78,86 @@ export class Triage {
   accept(count: number): void {
     const state = this.#state;
     if (state.type === 'probe') {
-      this.#state = { type: 'confirm', left: state.index };
+      this.#suspects = Math.min(this.#suspects, state.index);
+      this.#state = { type: 'confirm', left: DROPS_PER_ACCEPTANCE };
     } else if (state.type === 'bisect' && state.left > count) {
       this.#state = { ...state, left: state.left - count, followsSuccess: true };
     } else {
+      // A suspect has turned out to be fine, so it was a gateway.
+      if (this.#suspects > 0) this.#round = 0;
+      this.isUrgent = false;
       this.reset();
     }
   }
 
-  /** Call this when `count` Events, out of `pending`, were refused with such a 400. */
-  refuse(count: number, pending: number): TriageStep {
+  /**
+   * Call this when `count` Events, out of `pending`, were refused with such a 400.
+   *
+   * @param peek returns the oldest pending Events, as many as are at hand
+   */
+  refuse(count: number, pending: number, peek: () => readonly WireEvent[]): TriageStep {
     const state = this.#state;
     if (count > 1) {
-      const left = state.type === 'bisect' ? state.left : count;
-      this.#state = { type: 'bisect', length: Math.ceil(count / 2), left, followsSuccess: false };
+      const length = Math.ceil(count / 2);
+      this.#state = { type: 'bisect', length, left: count, followsSuccess: false };
       return 'continue';
     }
-    if (state.type === 'confirm' && state.left > 1) {
-      this.#state = { type: 'confirm', left: state.left - 1 };
-      return 'drop';
+    if (state.type === 'confirm') return this.#drop(state.left - 1);
+    if (state.type === 'bisect' && state.followsSuccess) return this.#drop(0);
+    if (state.type === 'probe') {
+      if (state.index === this.#suspects) this.#suspects += 1;
+      return this.#probeInOrder(state.count + 1, pending);
     }
-    if (state.type === 'confirm' || (state.type === 'bisect' && state.followsSuccess)) {
-      this.reset();
-      return 'drop';
-    }
-    if (state.type !== 'probe') return this.#probe(this.#probesPerRound, pending);
-    this.#nextProbe = state.index + 1;
-    return this.#probe(state.left - 1, pending);
+    this.#suspects ||= 1;
+    const sessions = peek().map(({ event }) => event.session);
+    const index = sessions.findIndex((session) => session !== sessions[0]);
+    if (index < 0) return this.#probeInOrder(0, pending);
+    this.#state = { type: 'probe', index, count: 0, followsSuccess: false };
+    return 'continue';
   }
 
   /** Call this instead of sending a probe, if there's no Event to send at its index. */
   skip(): void {
     const state = this.#state;
     if (state.type !== 'probe') return;
-    this.#nextProbe = state.index + 1;
-    this.#state = { ...state, index: this.#nextProbe };
+    this.#suspects = state.index + 1;
+    this.#state = { ...state, index: this.#suspects };
   }
 
   /** Call this after any other temporary failure, since the endpoint may have changed. */
   interrupt(): void {
     const state = this.#state;
-    if (state.type === 'probe') this.#state = { type: 'recheck' };
+    this.isUrgent = false;
     if (state.type === 'bisect') this.#state = { ...state, followsSuccess: false };
+    else if (this.isActive) this.#state = { type: 'recheck' };
   }
 
   /** Call this after giving up on an Event for any other reason. */
   reset(): void {
     this.#state = { type: 'idle' };
-    this.#nextProbe = 1;
-    this.#probesPerRound = MIN_PROBES;
+    this.#suspects = 0;
   }
 
-  #probe(left: number, pending: number): TriageStep {
-    const hasCandidate = this.#nextProbe < pending;
-    if (hasCandidate && left > 0) {
-      this.#state = { type: 'probe', index: this.#nextProbe, left };
+  #drop(left: number): 'drop' {
+    // This endpoint does refuse single Events, so next time there's no point in waiting.
+    this.#round = LAST_ROUND;
+    this.#suspects -= 1;
+    if (this.#suspects <= 0) this.reset();
+    else if (left > 0) this.#state = { type: 'confirm', left };
+    else this.#state = { type: 'probe', index: this.#suspects, count: 0, followsSuccess: true };
+    return 'drop';
+  }
+
+  #probeInOrder(count: number, pending: number): TriageStep {
+    const hasCandidate = this.#suspects < pending;
+    if (hasCandidate && (this.isUrgent || count < (PROBES_BY_ROUND[this.#round] ?? 0))) {
+      this.#state = { type: 'probe', index: this.#suspects, count, followsSuccess: false };
       return 'continue';
     }
     // An earlier probe may only have been refused because of an outage.
-    if (!hasCandidate) this.#nextProbe = 1;
-    this.#probesPerRound = Math.min(this.#probesPerRound + 1, MAX_PROBES);
+    if (!hasCandidate) this.#suspects = 1;
+    this.#round = Math.min(this.#round + 1, LAST_ROUND);
+    this.isUrgent = false;
     this.#state = { type: 'recheck' };
     return 'wait';
   }
