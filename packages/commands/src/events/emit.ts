@@ -106,7 +106,7 @@ async function emitAsCommand(context: Context, flags: EmitFlags): Promise<void> 
 function emitOne(context: Context, event: WireEvent, flags: EmitFlags): Promise<void> {
   if (flags.dryRun === true) return context.print(event.json);
   return withDestination(context, flags, (destination) =>
-    destination.send([event], (_, reason) => {
+    destination.send([[event]], (_, reason) => {
       throw new CliError(reason);
     }),
   );
@@ -148,10 +148,8 @@ function sendLines(
 ): Promise<void> {
   return withDestination(context, flags, async (destination) => {
     const skip = (line: EventLine, reason: string): void => input.skip(line, reason);
-    let undelivered = 0;
-    for await (const lines of input.batches(termination?.input)) {
-      undelivered += await destination.send(lines, skip, termination?.signal);
-    }
+    const batches = input.batches(termination?.input);
+    const undelivered = await destination.send(batches, skip, termination?.signal);
     if (undelivered > 0) {
       throw new CliError(
         `stopped by SIGTERM, with ${formatCount(undelivered, 'Event')} not delivered`,

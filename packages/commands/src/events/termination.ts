@@ -15,7 +15,7 @@ const IDLE_MS = 1_000;
 export class Termination {
   /** Standard input, except that it ends soon after SIGTERM. */
   readonly input: Readable;
-  /** Whether `input` has ended before standard input did. */
+  /** Whether `input` has ended while lines were still arriving. */
   wasCutShort = false;
   readonly #context: Context;
   readonly #sending = new AbortController();
@@ -61,8 +61,7 @@ export class Termination {
       if (this.#isTerminating) this.#abortAfter(IDLE_MS, this.#read);
       const next = await abortable(chunks.next(), this.#read.signal);
       this.#read = undefined;
-      if (next === undefined) break;
-      if (next.done === true) return;
+      if (next === undefined || next.done === true) return;
       yield next.value;
     }
     this.wasCutShort = true;
