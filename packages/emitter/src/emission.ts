@@ -177,8 +177,8 @@ export interface Session {
    * its result or error unchanged. A string result is reported as the agent's final message. If the
    * turn is stopped from the start, `work` isn't called, and you get the signal's reason.
    *
-   * Since an error may end the process, it's rethrown once its Event has been sent, or after a
-   * second at most.
+   * Since an error may end the process, the emitter tries to send its Event before it's rethrown.
+   * That takes up to a second, and ends sooner if the endpoint is known to be down.
    *
    * @example
    * ```ts

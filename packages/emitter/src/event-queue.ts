@@ -70,7 +70,7 @@ export class EventQueue {
   }
 
   /** Whether over half of either limit is used up. */
-  get isHalfFull(): boolean {
+  get isOverHalfFull(): boolean {
     return !this.#hasRoom(this.count - this.#claims.count, this.bytes - this.#claims.bytes);
   }
 
@@ -117,6 +117,15 @@ export class EventQueue {
     }
     this.inFlight = batch;
     return batch;
+  }
+
+  /** Returns the Events in flight, followed by up to `maxEvents` of the next ones. */
+  peek(maxEvents: number): readonly QueueEntry[] {
+    const { inFlight } = this;
+    const next = this.take(maxEvents, Infinity);
+    this.putBack();
+    this.inFlight = inFlight;
+    return [...inFlight, ...next];
   }
 
   /** Removes and returns Events in flight that were accepted or rejected. */

@@ -6,7 +6,7 @@ export interface FlushOptions {
    * delay the process's exit.
    *
    * @defaultValue 5_000 for `flush`. `close` waits until 5 seconds pass without progress, or the
-   * endpoint refuses the token
+   * endpoint refuses the token or asks for a longer pause
    */
   readonly timeoutMs?: number | undefined;
 }

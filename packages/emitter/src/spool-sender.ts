@@ -32,6 +32,7 @@ export class SpoolSender {
   /** Events that were accepted or rejected. They stay in the spool until all of their batch is. */
   readonly #settled = new BoundedMap<true>(MAX_REMEMBERED);
   readonly #takenSessions = new BoundedMap<true>(MAX_REMEMBERED);
+  #hasHurried = false;
 
   constructor(host: SenderHost, policy: RetryPolicy) {
     this.#host = host;
@@ -57,15 +58,22 @@ export class SpoolSender {
           ? pending.slice(start, start + Math.min(length, maxCount))
           : this.#unsent([await lookahead.peek(start - pending.length)]);
       if (events.length === 0) this.#triage.skip();
-      else maxCount = (await this.#attempt(events, total)) ?? maxCount;
+      else maxCount = (await this.#attempt(events, total, pending)) ?? maxCount;
     }
     const taken = batch.filter((wire) => !this.#settled.has(keyOf(wire)));
     if (taken.length > 0) await keep(taken);
     for (const wire of batch) this.#settled.delete(keyOf(wire));
   }
 
+  /** After a 400, tries each Event once per backlog. A short job never gets to a later round. */
+  hurry(): void {
+    if (!this.#hasHurried) this.#triage.isUrgent = true;
+    this.#hasHurried = true;
+  }
+
   /** Call this once the spool is empty, since what we've found out is only about its Events. */
   reset(): void {
+    this.#hasHurried = false;
     this.#triage.reset();
   }
 
@@ -80,7 +88,11 @@ export class SpoolSender {
   }
 
   /** Returns a smaller batch size, if that's needed to find a rejected Event. */
-  async #attempt(events: readonly WireEvent[], total: number): Promise<number | undefined> {
+  async #attempt(
+    events: readonly WireEvent[],
+    total: number,
+    pending: readonly WireEvent[],
+  ): Promise<number | undefined> {
     try {
       await this.#host.send(events);
       this.#accept(events);
@@ -91,7 +103,7 @@ export class SpoolSender {
       const rest = events.slice(accepted);
       if (rest.length === 0) return undefined;
       if (retryable) {
-        this.#handleRetryable(error, rest, total - accepted);
+        this.#handleRetryable(error, rest, total - accepted, pending.slice(accepted));
         return undefined;
       }
       this.#triage.reset();
@@ -103,12 +115,17 @@ export class SpoolSender {
   }
 
   /** Rethrows the error, unless there's more to find out right away. */
-  #handleRetryable(error: unknown, events: readonly WireEvent[], total: number): void {
+  #handleRetryable(
+    error: unknown,
+    events: readonly WireEvent[],
+    total: number,
+    pending: readonly WireEvent[],
+  ): void {
     if (toTransportIssue(error).code !== BAD_REQUEST) {
       this.#triage.interrupt();
       throw error;
     }
-    const step = this.#triage.refuse(events.length, total);
+    const step = this.#triage.refuse(events.length, total, () => pending);
     if (step === 'wait') throw error;
     if (step === 'drop') this.#reject(events[0], error);
   }

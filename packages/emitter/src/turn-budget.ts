@@ -2,6 +2,8 @@ import type { Uploader } from './uploader.js';
 
 /** How long a turn may wait for its emitter, in total. */
 const MAX_WAIT_MS = 1_000;
+/** The part of it that's kept for sending `run.failed`. */
+const RESERVED_MS = 250;
 
 /** Browsers have none, and their shortest timer would slow down every call. */
 const { setImmediate } = globalThis as { setImmediate?: (callback: () => void) => unknown };
@@ -19,9 +21,10 @@ export class TurnBudget {
 
   /** Lets a filling queue drain. Returns undefined if there's no need. */
   pace(): Promise<void> | undefined {
-    if (!this.#uploader.isHalfFull) return undefined;
-    if (this.#leftMs > 0 && this.#uploader.isWorthWaitingFor) {
-      this.#waitingForRoom ??= this.#spend((ms) => this.#uploader.waitForRoom(ms)).finally(() => {
+    if (!this.#uploader.isOverHalfFull) return undefined;
+    if (this.#leftMs > RESERVED_MS && this.#uploader.isWorthWaitingFor) {
+      const wait = (ms: number): Promise<void> => this.#uploader.waitForRoom(ms - RESERVED_MS);
+      this.#waitingForRoom ??= this.#spend(wait).finally(() => {
         this.#waitingForRoom = undefined;
       });
       return this.#waitingForRoom;
@@ -32,9 +35,7 @@ export class TurnBudget {
 
   /** Waits until the Events emitted so far have left the queue. */
   async deliver(): Promise<void> {
-    if (this.#leftMs > 0 && this.#uploader.isWorthWaitingFor) {
-      await this.#spend((ms) => this.#uploader.waitForDelivery(ms));
-    }
+    if (this.#leftMs > 0) await this.#spend((ms) => this.#uploader.waitForDelivery(ms));
   }
 
   async #spend(wait: (timeoutMs: number) => Promise<void>): Promise<void> {

@@ -10,11 +10,18 @@ const failure = (code: string) => new TransportError(code, { retryable: true, co
 /** An emitter whose endpoint answers after `answerMs`, with `endpoint.error` if that's set. */
 async function setUp(answerMs: number, options: Partial<EmitterOptions> = {}, isOptional = false) {
   const clock = fakeClock();
-  const endpoint = { types: [] as string[], error: undefined as Error | undefined };
+  const endpoint = {
+    types: [] as string[],
+    error: undefined as Error | undefined,
+    refusedType: '',
+  };
   const transport: Transport = {
     async send(batch, { signal }) {
       if (!(await delay(systemTimers, answerMs, signal))) throw failure('aborted');
       if (endpoint.error !== undefined) throw endpoint.error;
+      if (batch.some(({ event }) => event.type === endpoint.refusedType)) {
+        throw failure('bad-request');
+      }
       endpoint.types.push(...batch.map(({ event }) => event.type));
     },
     isOptional: () => isOptional,
@@ -71,16 +78,16 @@ describe('a burst', () => {
     expect(emitter.stats()).toMatchObject({ queued: 12_000 });
   });
 
-  it('in a lasting overload, a turn waits a second in all, and losses are counted [B-184]', async () => {
+  it('in a lasting overload, a turn waits less than a second in all, and losses are counted [B-184]', async () => {
     const { emitter, session, timeOf } = await setUp(300, SMALL);
-    expect(await timeOf(session.run('go', calls(200)))).toBe(1000);
+    expect(await timeOf(session.run('go', calls(200)))).toBe(750);
     expect(emitter.stats().lost['queue-full']).toBeGreaterThan(0);
   });
 
   it('in an outage, only the first turn waits, until the endpoint is back', async () => {
     const { emitter, session, endpoint, timeOf } = await setUp(10, SMALL);
     endpoint.error = failure('network');
-    expect(await timeOf(session.run('go', calls(30)))).toBe(1000);
+    expect(await timeOf(session.run('go', calls(30)))).toBe(750);
     expect(await timeOf(session.run('go', calls(30)))).toBe(0);
     endpoint.error = undefined;
     await timeOf(emitter.flush());
@@ -110,10 +117,30 @@ describe('a turn that fails', () => {
     expect(await seen).toBe('run.failed');
   });
 
-  it('an endpoint that hangs holds up one error for a second, and no more after it', async () => {
-    const { session, timeOf } = await setUp(Infinity);
-    expect(await timeOf(session.run('go', crash))).toBe(1000);
-    expect(await timeOf(session.run('go', crash))).toBe(0);
+  it('an endpoint that hangs holds up a turn for a second, with its error', async () => {
+    const { session, timeOf } = await setUp(Infinity, SMALL);
+    expect(await timeOf(session.run('go', (run) => calls(30)(run).then(crash)))).toBe(1000);
+  });
+
+  it.each(['network', 'unauthorized'])(
+    'after %s, each error still gets one attempt',
+    async (code) => {
+      const { session, endpoint, timeOf } = await setUp(10, { minBackoffMs: 30_000 });
+      endpoint.error = failure(code);
+      await timeOf(session.run('go', crash));
+      expect(await timeOf(session.run('go', crash))).toBe(10);
+      endpoint.error = undefined;
+      await timeOf(session.run('go', crash));
+      expect(endpoint.types.filter((type) => type === 'run.failed')).toHaveLength(3);
+    },
+  );
+
+  it('a turn that has used up its time for calls still has some for its error', async () => {
+    const { session, endpoint, timeOf } = await setUp(50, { ...SMALL, maxBatchEvents: 40 });
+    const work = (run: Run) => calls(400)(run).then(crash);
+    const seen = session.run('go', work).catch(() => endpoint.types.at(-1));
+    await timeOf(seen);
+    expect(await seen).toBe('run.failed');
   });
 
   it.each([
@@ -152,11 +179,36 @@ describe('close', () => {
     expect(await first).toMatchObject({ lost: 370 });
   });
 
-  it.each(['unauthorized', 'forbidden'])('close gives up at once after %s', async (code) => {
+  it.each([
+    ['unauthorized', 1],
+    ['forbidden', 2],
+  ])('after %s, close gives up with attempt %i', async (code, failures) => {
     const { emitter, emit, endpoint, timeOf } = await setUp(10);
     endpoint.error = failure(code);
     emit(1);
-    expect(await timeOf(emitter.close())).toBe(10);
+    await timeOf(emitter.close());
+    expect(emitter.stats()).toMatchObject({ failures, lost: { closed: 1 } });
+  });
+
+  it.each([undefined, 4000])(
+    'close (timeout: %s) tries each Event before it gives up on a 400',
+    async (timeoutMs) => {
+      const { emitter, session, endpoint, timeOf, emit } = await setUp(10, {
+        minBackoffMs: 30_000,
+      });
+      endpoint.refusedType = 'progress.status';
+      emit(150);
+      session.end();
+      await timeOf(emitter.close({ timeoutMs }));
+      expect(endpoint.types).toEqual(['session.ended']);
+    },
+  );
+
+  it('close gives up on a 400 after a last round of 30 seconds', async () => {
+    const { emitter, endpoint, timeOf, emit } = await setUp(400);
+    endpoint.error = failure('bad-request');
+    emit(200);
+    expect(await timeOf(emitter.close())).toBe(35_000);
   });
 
   it('close delivers if the token has become valid since it was last refused', async () => {

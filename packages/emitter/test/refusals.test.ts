@@ -1,3 +1,5 @@
+import { once } from 'node:events';
+
 import { parseEvent, type WireEvent } from '@aepkit/envelope';
 import { openSpool } from '@aepkit/spool';
 import { buildWire, tempDir } from '@aepkit/testkit';
@@ -5,6 +7,7 @@ import fc from 'fast-check';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 
 import { httpTransport } from '../src/http.js';
+import type { Transport } from '../src/index.js';
 import { spoolTransport, type SpoolTransportOptions } from '../src/spool.js';
 import { collect } from './support.js';
 
@@ -14,6 +17,7 @@ const GATEWAY: Refusal = [400, { error: 'Bad Request' }];
 const FAST = { minBackoffMs: 1, maxBackoffMs: 1 };
 const signal = new AbortController().signal;
 const range = (length: number): string[] => Array.from({ length }, (_, index) => String(index));
+const oneSession = (length: number): string[] => range(length).map((index) => `a-${index}`);
 
 /** An endpoint that records the subjects of the Events that it accepts. */
 function endpoint(refuse: (batch: readonly WireEvent[], request: number) => Refusal) {
@@ -96,6 +100,40 @@ describe.each(Object.entries(SENDERS))('%s', (name, send) => {
     );
   });
 
+  it.each([1, 500])(
+    `${name} gets past a long run of refused Events, in batches of %i`,
+    async (batch) => {
+      const server = endpoint(refusing(range(60)));
+      expect(await send(server, range(64), batch)).toBe(60);
+      expect(server.accepted).toEqual(['60', '61', '62', '63']);
+    },
+  );
+
+  it(`${name} drops three Events at most for one lucky request in an outage`, async () => {
+    const server = endpoint((_, request) => (request === 30 || request > 70 ? undefined : GATEWAY));
+    expect(await send(server, oneSession(100), 500)).toBe(3);
+  });
+
+  it(`${name} drops nothing on the strength of an acceptance before another outage`, async () => {
+    let luckyAt = Infinity;
+    const server = endpoint(([first], request) => {
+      if (first?.event.subject === 'a-1') luckyAt = Math.min(luckyAt, request);
+      if (request === luckyAt || request > luckyAt + 2) return undefined;
+      return request === luckyAt + 1 ? [503, {}] : GATEWAY;
+    });
+    expect(await send(server, oneSession(3), 500)).toBe(0);
+  });
+
+  it.each([7, 8, 9, 10])(
+    `${name} keeps the order and its batches after %i requests got a 400`,
+    async (count) => {
+      const server = endpoint((_, request) => (request <= count ? GATEWAY : undefined));
+      await send(server, oneSession(100), 500);
+      expect(server.accepted).toEqual(oneSession(100));
+      expect(server.requests()).toBeLessThan(count + 6);
+    },
+  );
+
   it(`${name} drops a refused Event at the end of a batch whose others were accepted`, async () => {
     const server = endpoint(refusing(['3']));
     expect(await send(server, range(4), 500)).toBe(1);
@@ -123,6 +161,45 @@ it('a lone Event that gets a 400 stays queued until another shows who is at faul
   session.emit('progress.status', { subject: 'after' });
   expect(await emitter.close()).toMatchObject({ done: true, lost: 1 });
   expect(server.accepted).toEqual(['before', 'after']);
+});
+
+it('an Event of another session tests the endpoint first', async () => {
+  const server = endpoint((_, request) => (request === 1 ? GATEWAY : undefined));
+  const { emitter } = collect({ transport: server.transport, ...FAST, maxBatchEvents: 1 });
+  const [a, b] = [await emitter.session(), await emitter.session()];
+  a.emit('progress.status', { subject: 'a-0' });
+  a.emit('progress.status', { subject: 'a-1' });
+  b.emit('progress.status', { subject: 'b-0' });
+  await emitter.close();
+  expect(server.accepted).toEqual(['b-0', 'a-0', 'a-1']);
+});
+
+it('a single flush gets a spool past the refused Events at its start', async () => {
+  await using dir = await tempDir();
+  await fill(dir.path, oneSession(21));
+  const { transport, accepted } = endpoint(refusing(oneSession(20)));
+  const spool = await open({ path: dir.path, transport, onRejected() {} });
+  await expect(spool.flush({ signal })).rejects.toThrow('unknown-order');
+  expect([accepted, spool.pending()]).toEqual([['a-20'], 0]);
+  await spool.close();
+});
+
+it("a failed turn's Events reach the spool before its error, although the endpoint hangs", async () => {
+  await using dir = await tempDir();
+  const transport: Transport = {
+    send: (_, options) => once(options.signal, 'abort').then(() => undefined),
+  };
+  const spool = await open({
+    path: dir.path,
+    transport,
+    directTimeoutMs: 60_000,
+    minBackoffMs: 60_000,
+    maxBackoffMs: 60_000,
+  });
+  const session = await collect({ transport: spool }).emitter.session();
+  await session.run('go', () => Promise.reject(new Error('no'))).catch(() => undefined);
+  await expect.poll(() => spool.pending()).toBe(2);
+  await spool.close();
 });
 
 describe('a taken session in a spool', () => {

@@ -115,7 +115,8 @@ describe('spoolTransport', () => {
 
   it('spool does not store the accepted part of a batch', async () => {
     await using dir = await tempDir();
-    const { inner, transport, send } = await spooled(dir.file('spool'));
+    const noRetry = { minBackoffMs: 60_000, maxBackoffMs: 60_000 };
+    const { inner, transport, send } = await spooled(dir.file('spool'), noRetry);
     inner.fail(new TransportError('half', { retryable: true, accepted: 2 }));
     await send(wire(0), wire(1), wire(2));
     inner.fail(undefined);
