@@ -135,6 +135,16 @@ describe('a turn that fails', () => {
     },
   );
 
+  it("the refusal of an earlier request doesn't use up an error's attempt", async () => {
+    const { clock, session, endpoint, timeOf, emit } = await setUp(100);
+    endpoint.error = failure('unauthorized');
+    setTimeout(() => (endpoint.error = undefined), 150);
+    emit(1);
+    await clock.advance(50);
+    await timeOf(session.run('go', crash));
+    expect(endpoint.types.at(-1)).toBe('run.failed');
+  });
+
   it('a turn that has used up its time for calls still has some for its error', async () => {
     const { session, endpoint, timeOf } = await setUp(50, { ...SMALL, maxBatchEvents: 40 });
     const work = (run: Run) => calls(400)(run).then(crash);
