@@ -156,11 +156,15 @@ describe('a turn that fails', () => {
   it.each([
     ['unauthorized', false],
     ['network', true],
-  ])('after %s (optional endpoint: %s), an error waits for no retry', async (code, isOptional) => {
-    const { session, endpoint, timeOf } = await setUp(10, {}, isOptional);
-    endpoint.error = failure(code);
-    expect(await timeOf(session.run('go', crash))).toBe(10);
-  });
+  ])(
+    'after %s (optional endpoint: %s), an error waits for no backoff',
+    async (code, isOptional) => {
+      const { session, endpoint, timeOf } = await setUp(10, {}, isOptional);
+      endpoint.error = failure(code);
+      // One request has run.started, and the next is the error's own.
+      expect(await timeOf(session.run('go', crash))).toBe(20);
+    },
+  );
 });
 
 describe('close', () => {
