@@ -11,7 +11,7 @@ import { millis } from '@nats-io/transport-node';
 import type { Connection, StoredMessage } from './connection.js';
 import { unavailable } from './errors.js';
 import type { NatsLogOptions } from './options.js';
-import { findDeletion, findFirst, toLimits, warnOfLowerLimits } from './retention.js';
+import { findDeletion, findFirst, toLimits, warnOfChangedLimits } from './retention.js';
 import type { Settings } from './settings.js';
 
 const DESCRIPTION = /^aepkit log, format 1, id ([\da-f-]{36})$/;
@@ -87,7 +87,7 @@ export class Stream {
     }
     const stream = new Stream(connection, name, onDelete);
     if (config.max_age !== limits.max_age || config.max_bytes !== limits.max_bytes) {
-      warnOfLowerLimits(config, settings, onWarning);
+      warnOfChangedLimits(config, settings, onWarning);
       // With a look beforehand, what the new limits delete at once is reported too.
       await stream.bounds();
       await connection.retry(() => connection.manager.streams.update(name, limits));
