@@ -1,4 +1,4 @@
-import { MAX_PARTITIONS, PARTITION_SIZE } from './spans.js';
+import { OFFSETS_PER_STEP } from './spans.js';
 
 export interface PageSizes {
   /** Number of Events in one read of a replay. */
@@ -17,6 +17,6 @@ export const PAGE_SIZES: PageSizes = {
   events: 500,
   sessions: 200,
   scanRows: 20_000,
-  sliceOffsets: MAX_PARTITIONS * PARTITION_SIZE,
+  sliceOffsets: OFFSETS_PER_STEP,
   feedEvents: 1000,
 };
