@@ -33,8 +33,8 @@ const DELETE_EMPTY_SESSIONS = `
   HAVING count(*) > 0`;
 
 /**
- * Returns how long to keep Events, and a function that records it. The record only serves to warn
- * of a lower limit, and to stop a version with a default limit from applying that.
+ * Returns how long to keep Events, and a function that records it once. The record only serves to
+ * warn of a lower limit, and to stop a version with a default limit from applying that.
  */
 export async function chooseRetention(
   log: Pick<EventLog, 'bookmark' | 'setBookmark'>,

@@ -55,7 +55,7 @@ export class PostgresTransport implements RouterTransport {
     });
     // An Event can start a claim. Store the claim first, so that a client that has seen the Event
     // can send a command through any process.
-    log.beforeCommit = () => this.#claims.flush();
+    log.beforeCommit.push(() => this.#claims.flush());
     this.#wake();
   }
 
