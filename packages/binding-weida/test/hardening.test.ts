@@ -154,8 +154,9 @@ describe('a request to /stream', () => {
     const clock = fakeClock();
     void (await peer.request('/stream'))[Symbol.asyncIterator]().next();
     const idle = { type: 'agent.idle', session: undefined, seq: undefined };
-    for (let i = 0; i < 100; i++)
+    for (let i = 0; i < 100; i++) {
       await ask('/events', line({ ...idle, subject: 'x'.repeat(10_000) }));
+    }
     expect(hub.stats()).toMatchObject({ connections: 0, queuedBytes: 0 });
     expect(await ask('/stream', { live: false })).toMatchObject({ error: 'limit-exceeded' });
     await clock.advance(30_000);
@@ -174,9 +175,9 @@ describe('a request to /stream', () => {
     await clock.advance(120_000);
     expect(hub.stats()).toMatchObject({ connections: 1, behind: 1 });
 
-    let text = Buffer.from((await first).value).toString();
+    let text = Buffer.from((await first).value!).toString();
     while (!text.endsWith(`${events.at(-1)!.json}\n`)) {
-      text += Buffer.from((await chunks.next()).value).toString();
+      text += Buffer.from((await chunks.next()).value!).toString();
     }
     expect(text).toBe(events.map(({ json }) => `${json}\n`).join(''));
   });

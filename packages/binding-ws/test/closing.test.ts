@@ -212,9 +212,7 @@ describe('a slow consumer', () => {
     expect(ids(peer.heard())).toEqual(session.slice(0, 4).map(({ event }) => event.id));
     for (const wire of session.slice(4)) await peer.emit(wire);
     const data = { text: 'x'.repeat(20_000) };
-    await peer.emit(
-      buildWire({ type: 'agent.idle', session: undefined, seq: undefined, data }),
-    );
+    await peer.emit(buildWire({ type: 'agent.idle', session: undefined, seq: undefined, data }));
     const said = peer.heard();
     expect(said).toEqual([
       {

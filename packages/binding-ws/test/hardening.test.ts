@@ -54,7 +54,11 @@ describe('peer that does not read', () => {
   };
 
   it('server closes a peer that does not read in limited memory, even if its socket is full [B-181, B-226]', async () => {
-    const { server, heap } = await flood({ type: 'agent.idle', session: undefined, seq: undefined });
+    const { server, heap } = await flood({
+      type: 'agent.idle',
+      session: undefined,
+      seq: undefined,
+    });
     await until(() => server.binding.connections === 0);
     expect(heap).toBeLessThan(2 * 1024 * 1024);
     expect(server.hub.stats()).toMatchObject({ connections: 0, closed: { 'slow-consumer': 1 } });

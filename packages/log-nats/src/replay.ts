@@ -34,10 +34,9 @@ export async function* replay(
   } else if (bufferEnd !== undefined && view.isComplete && stream.first === 1) {
     for (const chunk of withLogErrors(view.buffer.replay(from, bufferEnd, hint))) {
       // The buffer passes over what a session has lost before its turn, which the stream still has.
-      if (!view.isComplete) break;
+      if (view.buffer.stats().evicted > 0) throw evictedError();
       yield chunk;
     }
-    if (!view.isComplete) throw evictedError();
   } else {
     yield* readStream(reader, { offset: 0, skipEvicted: true }, end, hint);
   }

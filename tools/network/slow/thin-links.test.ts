@@ -155,8 +155,9 @@ it.for(['files', 'PostgreSQL', 'JetStream'] as const)(
     const pongs = setInterval(() => readers.forEach((reader) => reader.pong()), 30_000);
     onTestFinished(() => [pace, pongs].forEach(clearInterval));
     await post(buildSession(1));
-    while (readers.length < READERS / 4)
+    while (readers.length < READERS / 4) {
       readers.push(new Reader(port, readers.length % 2 > 0, LIVE));
+    }
     await expect.poll(countSubscriptions, { timeout: 60_000 }).toBe(String(readers.length));
     const data = { tool: { name: 'read', call_id: 'c' }, args: { text: '→ a line\n'.repeat(300) } };
     const events = Array.from({ length: EVENTS }, (_, i) =>
@@ -180,7 +181,11 @@ it.for(['files', 'PostgreSQL', 'JetStream'] as const)(
       return readers.filter(({ isDone, fault }) => !isDone && fault === undefined).length;
     };
     const faults: unknown[] = [];
-    const poll = () => countReading().catch((error: unknown) => (faults.push(error), 0));
+    const poll = () =>
+      countReading().catch((error: unknown) => {
+        faults.push(error);
+        return 0;
+      });
     await expect.poll(poll, { interval: 500, timeout: 1_700_000 }).toBe(0);
     faults.push(...readers.flatMap(({ fault }) => fault ?? []));
     expect(faults, collector.stderr().slice(-2000)).toEqual([]);

@@ -9,12 +9,12 @@ import type { LogOffset } from '../event-log.js';
 import type { HubState } from '../hub-state.js';
 import { firstReplay, type ReplaySegment, type ReplayStart } from '../segments.js';
 import { AllSessionsReplay } from './all-sessions.js';
+import { Backlog } from './backlog.js';
 import { OffsetReplay } from './by-offset.js';
 import { PositionReplay } from './by-position.js';
 import type { ReplayHost, ReplaySource } from './contracts.js';
 import { GapReporter } from './gap-reporter.js';
 import { SessionAllowance } from './session-budget.js';
-import { Backlog } from './backlog.js';
 import type { Pace, Turn } from './turns.js';
 import { ReplayWrites, type Write } from './writes.js';
 
@@ -157,8 +157,9 @@ export class ReplaySender {
       if (!write.batch.isReady) await this.#host.redact(write.batch);
       if (this.isStopped()) return true;
       this.#write(write, hasCheckpoints);
-      if (this.#host.writer.isFull && !(await this.#drainsDuring(turn)))
+      if (this.#host.writer.isFull && !(await this.#drainsDuring(turn))) {
         return write.ends === 'replay';
+      }
       this.#sendCheckpoint();
       if (this.isStopped()) return true;
       if (write.ends === 'page' && turn.isWanted) return false;

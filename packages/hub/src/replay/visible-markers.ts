@@ -33,8 +33,9 @@ export class VisibleMarkers {
     if (this.#waiting.size === 0) return undefined;
     const { agent, seq, session = '' } = wire.event;
     // Anyone can add an Event without a position to a session, so those prove nothing.
-    if (seq === undefined || this.#principal.only?.agent?.includes(agent) !== true)
-      {return undefined;}
+    if (seq === undefined || this.#principal.only?.agent?.includes(agent) !== true) {
+      return undefined;
+    }
     const marker = this.#waiting.get(session);
     this.#waiting.delete(session);
     return marker;
