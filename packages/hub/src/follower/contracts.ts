@@ -54,7 +54,7 @@ export interface Dispatcher {
   settled?(): Promise<void>;
 }
 
-export function lengthOf(entries: readonly Entry[]): number {
+export function sizeOf(entries: readonly Entry[]): number {
   return entries.reduce((sum, { wire }) => sum + wire.json.length, 0);
 }
 

@@ -1,13 +1,13 @@
 import { Fifo } from '@aepkit/utils';
 
 import { type CommittedBatch, type LogOffset, replayRemaining } from '../event-log.js';
-import { type Entry, type Following, isUnreplayable, lengthOf } from './contracts.js';
+import { type Entry, type Following, isUnreplayable, sizeOf } from './contracts.js';
 import { evictedError, isNextEvicted, overflowError } from './losses.js';
 
 /** Commits are merged into one page until it has this many Events. */
 const PAGE_EVENTS = 500;
 /** In UTF-16 code units of JSON. */
-const MAX_QUEUED_LENGTH = 8_388_608;
+const MAX_QUEUED_SIZE = 8_388_608;
 
 /** The Events between the previous page and `offset`. */
 export interface Page {
@@ -37,7 +37,7 @@ export class Feed {
   #offset: LogOffset;
   readonly #queue = new Fifo<Page>();
   #queuedUnreplayable = 0;
-  #queuedLength = 0;
+  #queuedSize = 0;
   /** Events up to this offset aren't in the queue, so they have to be replayed. */
   #queueStart: LogOffset;
   /** What an overflow spared because a replay would lack it, each with the offset it follows. */
@@ -63,9 +63,9 @@ export class Feed {
     const entries = toEntries(batch);
     if (entries.length === 0) return;
     this.#queue.push({ entries, offset: batch.offset });
-    this.#queuedLength += lengthOf(entries);
+    this.#queuedSize += sizeOf(entries);
     this.#queuedUnreplayable += entries.filter(isUnreplayable).length;
-    if (this.#queuedLength > MAX_QUEUED_LENGTH) this.#overflow();
+    if (this.#queuedSize > MAX_QUEUED_SIZE) this.#overflow();
   }
 
   /** Yields the next pages. After a failure, another call continues where this one stopped. */
@@ -96,9 +96,9 @@ export class Feed {
       }
       this.#queueStart = page.offset;
     }
-    this.#queuedLength = 0;
+    this.#queuedSize = 0;
     this.#queuedUnreplayable = 0;
-    if (lengthOf(this.#spared.map(({ entry }) => entry)) <= MAX_QUEUED_LENGTH) return;
+    if (sizeOf(this.#spared.map(({ entry }) => entry)) <= MAX_QUEUED_SIZE) return;
     const { name, report } = this.#following;
     report(overflowError(name, this.#spared.splice(0).length));
   }
@@ -111,7 +111,7 @@ export class Feed {
       for (const entry of commit.entries) entries.push(entry);
       this.#offset = commit.offset;
     }
-    this.#queuedLength -= lengthOf(entries);
+    this.#queuedSize -= sizeOf(entries);
     this.#queuedUnreplayable -= entries.filter(isUnreplayable).length;
     return { entries, offset: this.#offset };
   }

@@ -8,9 +8,9 @@ const MAX_CALLS = 500;
 /** With this many sessions that have unhandled Events, later Events wait in the log. */
 const MAX_SESSIONS = 10_000;
 /** For the Events in memory, in UTF-16 code units of JSON. One more page may exceed it. */
-const MAX_LENGTH = 16_777_216;
+const MAX_SIZE = 16_777_216;
 /** The part of that which failing sessions may fill with Events that the log can't replay. */
-const MAX_UNREPLAYABLE_LENGTH = MAX_LENGTH / 2;
+const MAX_UNREPLAYABLE_SIZE = MAX_SIZE / 2;
 
 /**
  * Gives each session with unhandled Events a worker, so that a failing Event holds up no other
@@ -28,7 +28,7 @@ export class SessionDispatcher implements Dispatcher {
   readonly #changed = new Wakeup();
   readonly #waitingCalls = new Fifo<() => void>();
   #calls = 0;
-  #length = 0;
+  #size = 0;
 
   constructor(turn: TurnContext, handling: SessionHandling) {
     this.#context = {
@@ -40,10 +40,10 @@ export class SessionDispatcher implements Dispatcher {
         void this.#reread();
       },
       onResize: (change) => {
-        this.#length += change;
+        this.#size += change;
         if (change < 0) this.#changed.wake();
       },
-      onIdle: (worker) => {
+      onBackoff: (worker) => {
         this.#failing.add(worker);
         this.#changed.wake();
       },
@@ -91,7 +91,7 @@ export class SessionDispatcher implements Dispatcher {
     for (const worker of workers) {
       if (ended.aborted) return;
       // A durable log drops its oldest Events first, so one read usually covers all sessions.
-      if (!(await worker.checkRetention()) && log.durable === true) return;
+      if ((await worker.checkRetention()) === 'retained' && log.durable === true) return;
     }
   }
 
@@ -105,7 +105,7 @@ export class SessionDispatcher implements Dispatcher {
     const worker = existing ?? new SessionWorker(this.#context, session);
     worker.push(entry);
     if (existing === undefined) this.#start(worker);
-    else if (worker.isIdle && worker.queue.length > 0) this.#failing.add(worker);
+    else if (worker.isBackingOff && worker.queue.size > 0) this.#failing.add(worker);
   }
 
   #start(worker: SessionWorker): void {
@@ -154,8 +154,8 @@ export class SessionDispatcher implements Dispatcher {
   /** Runs `task` once there's room in memory, unless the turn ends first. */
   async #whenRoom(task: () => void | Promise<void>, maxSessions = Infinity): Promise<void> {
     while (!this.#context.ended.aborted) {
-      if (this.#length >= MAX_LENGTH) this.#freeMemory();
-      if (this.#length < MAX_LENGTH && this.#workers.size < maxSessions) {
+      if (this.#size >= MAX_SIZE) this.#freeMemory();
+      if (this.#size < MAX_SIZE && this.#workers.size < maxSessions) {
         await task();
         return;
       }
@@ -164,14 +164,14 @@ export class SessionDispatcher implements Dispatcher {
   }
 
   #freeMemory(): void {
-    let keptLength = 0;
+    let keptSize = 0;
     for (const worker of this.#failing) {
-      if (worker.isIdle) {
+      if (worker.isBackingOff) {
         worker.unload();
-        if (keptLength + worker.queue.length > MAX_UNREPLAYABLE_LENGTH) worker.dropUnreplayable();
-        keptLength += worker.queue.length;
+        if (keptSize + worker.queue.size > MAX_UNREPLAYABLE_SIZE) worker.dropUnreplayable();
+        keptSize += worker.queue.size;
       }
-      if (!worker.isIdle || worker.queue.length === 0) this.#failing.delete(worker);
+      if (!worker.isBackingOff || worker.queue.size === 0) this.#failing.delete(worker);
     }
   }
 

@@ -14,7 +14,7 @@ export class SessionQueue {
   /** Undefined for the queue of the Events without a session. */
   readonly session: string | undefined;
   /** Of the Events in memory, in UTF-16 code units of JSON. */
-  length = 0;
+  size = 0;
   /** How many of the Events in memory the log can't replay. */
   unreplayable = 0;
   /** The part of the log that has the rest of the queue. */
@@ -48,7 +48,7 @@ export class SessionQueue {
   shift(): Entry | undefined {
     const entry = this.#entries.shift();
     if (entry === undefined) return undefined;
-    this.length -= entry.wire.json.length;
+    this.size -= entry.wire.json.length;
     if (entry.offset === undefined) this.unreplayable -= 1;
     else this.#offsets.shift();
     return entry;
@@ -74,7 +74,7 @@ export class SessionQueue {
 
   #keep(entry: Entry): void {
     this.#entries.push(entry);
-    this.length += entry.wire.json.length;
+    this.size += entry.wire.json.length;
     if (entry.offset === undefined) this.unreplayable += 1;
     else this.#offsets.push(entry.offset);
   }

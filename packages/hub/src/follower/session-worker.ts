@@ -32,10 +32,10 @@ export interface WorkerContext extends TurnContext, SessionHandling {
   readonly limitCalls: <T>(task: () => Promise<T>) => Promise<T>;
   /** Asks for a call of `load`. */
   readonly requestRead: (worker: SessionWorker) => void;
-  /** Call it with each change in `queue.length`. */
+  /** Call it with each change in `queue.size`. */
   readonly onResize: (change: number) => void;
-  /** Call it when `isIdle` has become true. */
-  readonly onIdle: (worker: SessionWorker) => void;
+  /** Call it when `isBackingOff` has become true. */
+  readonly onBackoff: (worker: SessionWorker) => void;
 }
 
 /** The calls for one Event. */
@@ -65,7 +65,7 @@ export class SessionWorker implements Rereader {
   }
 
   /** Whether it's waiting to retry, so that Events may be taken from the queue. */
-  get isIdle(): boolean {
+  get isBackingOff(): boolean {
     return this.#backoff !== undefined;
   }
 
@@ -75,7 +75,7 @@ export class SessionWorker implements Rereader {
 
   get wanted(): Range | undefined {
     const { unread } = this.queue;
-    if (unread === undefined || this.isIdle) return undefined;
+    if (unread === undefined || this.isBackingOff) return undefined;
     if ((this.#attempts?.failures ?? 0) === 0) return unread;
     // While an Event keeps failing, those after it would only be unloaded again.
     if (this.queue.first !== undefined) return undefined;
@@ -96,7 +96,7 @@ export class SessionWorker implements Rereader {
       const failures = await this.#step();
       if (failures === 0) continue;
       this.#backoff = new AbortController();
-      this.#context.onIdle(this);
+      this.#context.onBackoff(this);
       if (closing.aborted && log.durable === true && queue.unreplayable === 0) return;
       const ms = backoffMs(failures - 1, closing.aborted ? CLOSING_BACKOFF : BACKOFF);
       if (!this.#context.ended.aborted) await delay(backgroundTimers, ms, this.#backoff.signal);
@@ -128,12 +128,12 @@ export class SessionWorker implements Rereader {
     this.#reported = 'lost';
   }
 
-  /** Leaves the Events to the log, as far as it can replay them. The worker must be idle. */
+  /** Leaves the Events to the log, as far as it can replay them. The worker must be backing off. */
   unload(): void {
     this.#resize(() => this.queue.unload());
   }
 
-  /** Drops what `unload` has left in memory. The worker must be idle. */
+  /** Drops what `unload` has left in memory. The worker must be backing off. */
   dropUnreplayable(): void {
     const { name, report } = this.#context;
     const count = this.queue.unreplayable;
@@ -151,22 +151,21 @@ export class SessionWorker implements Rereader {
     return isFailing && this.#reported === 'nothing' ? this.queue.place : this.queue.unread?.after;
   }
 
-  /** Reports it if the log has dropped an unhandled Event. Returns false if it was found intact. */
-  async checkRetention(): Promise<boolean> {
+  /** Reports it if the log has dropped an unhandled Event. It's `unknown` if the worker moved on. */
+  async checkRetention(): Promise<'retained' | 'evicted' | 'unknown'> {
     const { log, name, report } = this.#context;
     const { session } = this.queue;
     const after = this.offsetToCheck;
-    if (after === undefined || session === undefined) return true;
-    if (!(await isNextEvicted(log, after, { sessions: new Set([session]) }))) return false;
-    // The worker may have moved on during the check.
-    if (after !== this.offsetToCheck) return true;
+    if (after === undefined || session === undefined) return 'unknown';
+    if (!(await isNextEvicted(log, after, { sessions: new Set([session]) }))) return 'retained';
+    if (after !== this.offsetToCheck) return 'unknown';
     if (after === this.queue.unread?.after) {
       this.reportLoss();
     } else {
       this.#reported = 'only-in-memory';
       report(onlyInMemoryError(name, session));
     }
-    return true;
+    return 'evicted';
   }
 
   /** Makes one call or one read. Returns how often the call has failed, or 0. */
@@ -214,8 +213,8 @@ export class SessionWorker implements Rereader {
   }
 
   #resize(change: () => unknown): void {
-    const { length } = this.queue;
+    const { size } = this.queue;
     change();
-    this.#context.onResize(this.queue.length - length);
+    this.#context.onResize(this.queue.size - size);
   }
 }
