@@ -263,6 +263,32 @@ it('a follower that could not save its offset tries again when it closes', async
   expect(await log.bookmark('follow:test')).toBe('1');
 });
 
+it.each(['has returned', 'returns later', 'never returns'])(
+  "a former leader whose call %s leaves its successor's bookmark alone",
+  async (call) => {
+    const log = memoryLog();
+    const lease = new AbortController();
+    const gate = withResolvers();
+    const setBookmark = vi.fn<EventLog['setBookmark']>().mockRejectedValue(new Error('cut'));
+    const shared = loneSharing();
+    shared.lead = (_name, task) => {
+      void task(lease.signal);
+      return { close: () => Promise.resolve() };
+    };
+    const former = follow({ ...log, setBookmark, shared }, () => gate.promise);
+    await append(log, at(0));
+    if (call === 'has returned') gate.resolve();
+    lease.abort();
+    await vi.advanceTimersByTimeAsync(60_000);
+
+    setBookmark.mockImplementation((name, text) => log.setBookmark(name, text));
+    await log.setBookmark('follow:test', '1000');
+    if (call === 'returns later') gate.resolve();
+    await Promise.all([former.close(), vi.advanceTimersByTimeAsync(10_000)]);
+    expect(await log.bookmark('follow:test')).toBe('1000');
+  },
+);
+
 it('on Cloudflare Workers, a call that was cancelled with its request holds up no other', async () => {
   vi.stubGlobal('navigator', { userAgent: 'Cloudflare-Workers' });
   const log = memoryLog();

@@ -41,6 +41,7 @@ export class Turn {
   #page: Page | undefined;
   /** The dispatcher has accepted every Event up to this offset. */
   #offset = 0;
+  #lastSave: Promise<void> | undefined;
 
   /** @param signal aborts once another follower may take over */
   constructor(options: TurnOptions, signal: AbortSignal) {
@@ -49,7 +50,10 @@ export class Turn {
     this.#ended = AbortSignal.any([signal, this.#end.signal]);
     this.#hurry = AbortSignal.any([this.#ended, options.closing]);
     this.#hurry.addEventListener('abort', () => this.#changed.wake());
-    this.#ended.addEventListener('abort', () => this.#reportUnhandled());
+    this.#ended.addEventListener('abort', () => {
+      this.#reportUnhandled();
+      void this.end();
+    });
     this.#dispatcher = options.createDispatcher({
       ...options,
       ended: this.#ended,
@@ -76,7 +80,9 @@ export class Turn {
   /** Leaves the unhandled Events to the next turn, and saves the progress. Never rejects. */
   async end(): Promise<void> {
     this.#end.abort();
-    await this.#save();
+    // Only once, since a later save could undo the progress of the next turn.
+    this.#lastSave ??= this.#save();
+    await this.#lastSave;
   }
 
   /** Reports the unhandled Events that no later turn can be relied on to get. */
