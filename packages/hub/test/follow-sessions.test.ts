@@ -287,6 +287,76 @@ it('on Cloudflare Workers, a failing call is retried too', async () => {
   expect(handled).toEqual(['b.0', 'a.0', 'a.1']);
 });
 
+it('a slow call with 40 MB behind it holds up no other session, and its own stays in order', async () => {
+  const log = durableLog();
+  const gate = withResolvers();
+  const { handled, errors } = follow(log, [], (id) => id === 'a.0' && gate.promise);
+  const ids = range(40, (seq) => `a.${seq}`);
+  await sendLarge(log, ids);
+  await send(log, ['b.0']);
+  expect(handled).toEqual(['b.0']);
+  gate.resolve();
+  await vi.advanceTimersByTimeAsync(0);
+  expect([handled, errors]).toEqual([['b.0', ...ids], []]);
+});
+
+it.each([
+  ['a log in memory', 0, () => memoryLog({ buffer: 1 })],
+  ['a durable log', 1000, () => durableLog(1)],
+])("another session's burst spares the failing Events that %s has dropped", async (_, ms, open) => {
+  const log = open();
+  const gate = withResolvers();
+  const { handled, recover } = follow(log, ['a.0'], (id) => id.startsWith('s') && gate.promise);
+  await send(log, ['a.0', 'a.1']);
+  await vi.advanceTimersByTimeAsync(ms);
+  await sendLarge(
+    log,
+    range(20, (index) => `s${index}.0`),
+  );
+  gate.resolve();
+  await recover();
+  expect(handled.filter((id) => id.startsWith('a'))).toEqual(['a.0', 'a.1']);
+});
+
+it('a small queue stays in memory if unloading a large one makes room', async () => {
+  const log = durableLog(20);
+  const { handled, recover } = follow(log, ['a.0', 'b.0']);
+  await send(
+    log,
+    range(21, (seq) => `a.${seq}`),
+  );
+  await sendLarge(
+    log,
+    range(20, (seq) => `b.${seq}`),
+  );
+  await recover();
+  expect(handled).toHaveLength(41);
+});
+
+it('a queue that the log has dropped is given up once it fills the memory', async () => {
+  const log = durableLog(2);
+  const { handled, errors, recover } = follow(log, ['a.0']);
+  await send(log, ['a.0', 'a.1', 'a.2']);
+  await vi.advanceTimersByTimeAsync(1000);
+  await sendLarge(
+    log,
+    range(20, (index) => `a.${index + 3}`),
+  );
+  await send(log, ['b.0']);
+  await recover();
+  expect(handled).toEqual(['b.0', 'a.21', 'a.22']);
+  expect(errors).toMatchObject([withMessage('from memory'), withMessage('got them')]);
+});
+
+it('close reports a failing Event that a durable log has dropped', async () => {
+  const log = durableLog(1);
+  const { errors, close } = follow(log, ['a.0']);
+  await send(log, ['a.0', 'a.1']);
+  await vi.advanceTimersByTimeAsync(1000);
+  await Promise.all([close(), vi.advanceTimersByTimeAsync(5000)]);
+  expect(errors.at(-1)).toMatchObject({ code: 'closed' });
+});
+
 it('any mix of failures, overflows and restarts handles each Event once, in order', async () => {
   const session = fc.constantFrom('a', 'b', 'c');
   const step = fc.oneof(

@@ -9,20 +9,18 @@ const MAX_CALLS = 500;
 const MAX_SESSIONS = 10_000;
 /** For the Events in memory, in UTF-16 code units of JSON. One more page may exceed it. */
 const MAX_SIZE = 16_777_216;
-/** The part of that which failing sessions may fill with Events that the log can't replay. */
-const MAX_UNREPLAYABLE_SIZE = MAX_SIZE / 2;
+/** The part of that which failing sessions may fill with Events that the log may not replay. */
+const MAX_KEPT_SIZE = MAX_SIZE / 2;
 
 /**
  * Gives each session with unhandled Events a worker, so that a failing Event holds up no other
- * session. When memory is full, the failing sessions leave their Events to the log, and read them
- * back later. If it's full of healthy ones, `dispatch` waits for them instead.
+ * session. When memory is full, the largest queues leave their Events to the log, and read them
+ * back later. If none can, `dispatch` waits instead.
  */
 export class SessionDispatcher implements Dispatcher {
   readonly #context: WorkerContext;
   readonly #workers = new Map<string | undefined, SessionWorker>();
   readonly #running = new Set<Promise<void>>();
-  /** Workers that may have memory to give up. */
-  readonly #failing = new Set<SessionWorker>();
   /** Workers that may be waiting for a read. */
   readonly #reading = new Set<SessionWorker>();
   readonly #changed = new Wakeup();
@@ -43,10 +41,7 @@ export class SessionDispatcher implements Dispatcher {
         this.#size += change;
         if (change < 0) this.#changed.wake();
       },
-      onBackoff: (worker) => {
-        this.#failing.add(worker);
-        this.#changed.wake();
-      },
+      onBackoff: () => this.#changed.wake(),
     };
     const hurry = (): void => {
       this.#changed.wake();
@@ -80,7 +75,7 @@ export class SessionDispatcher implements Dispatcher {
   }
 
   hasUnreplayable(): boolean {
-    return [...this.#workers.values()].some(({ queue }) => queue.unreplayable > 0);
+    return [...this.#workers.values()].some(({ hasUnreplayable }) => hasUnreplayable);
   }
 
   async checkRetention(): Promise<void> {
@@ -105,7 +100,6 @@ export class SessionDispatcher implements Dispatcher {
     const worker = existing ?? new SessionWorker(this.#context, session);
     worker.push(entry);
     if (existing === undefined) this.#start(worker);
-    else if (worker.isBackingOff && worker.queue.size > 0) this.#failing.add(worker);
   }
 
   #start(worker: SessionWorker): void {
@@ -113,7 +107,6 @@ export class SessionDispatcher implements Dispatcher {
     this.#workers.set(session, worker);
     const running = worker.run(() => {
       this.#workers.delete(session);
-      this.#failing.delete(worker);
       this.#changed.wake();
     });
     this.#running.add(running);
@@ -164,14 +157,27 @@ export class SessionDispatcher implements Dispatcher {
   }
 
   #freeMemory(): void {
-    let keptSize = 0;
-    for (const worker of this.#failing) {
-      if (worker.isBackingOff) {
-        worker.unload();
-        if (keptSize + worker.queue.size > MAX_UNREPLAYABLE_SIZE) worker.dropUnreplayable();
-        keptSize += worker.queue.size;
-      }
-      if (!worker.isBackingOff || worker.queue.size === 0) this.#failing.delete(worker);
+    const isDurable = this.#context.log.durable === true;
+    const workers = [...this.#workers.values()]
+      .filter(
+        (worker) =>
+          worker.isBackingOff || (isDurable && worker.queue.count > 1 && !worker.hasUnreplayable),
+      )
+      .sort((a, b) => b.queue.size - a.queue.size);
+    const failing = workers.filter(({ isBackingOff }) => isBackingOff);
+    const failingSize = (): number => failing.reduce((sum, { queue }) => sum + queue.size, 0);
+    // The burst that has filled our memory may also evict their Events from a log in memory.
+    if (!isDurable && failingSize() <= MAX_KEPT_SIZE) return;
+
+    for (const worker of workers) {
+      worker.unload();
+      if (this.#size < MAX_SIZE) return;
+    }
+    let keptSize = failingSize();
+    for (const worker of failing) {
+      if (keptSize <= MAX_KEPT_SIZE || this.#size < MAX_SIZE) return;
+      keptSize -= worker.queue.size;
+      worker.dropUnreplayable();
     }
   }
 

@@ -27,6 +27,11 @@ export class SessionQueue {
     this.session = session;
   }
 
+  /** How many Events are in memory. */
+  get count(): number {
+    return this.#entries.length;
+  }
+
   get first(): Entry | undefined {
     return this.#entries.first;
   }
@@ -61,15 +66,18 @@ export class SessionQueue {
     this.unread = offset < upTo ? { after: offset, upTo } : undefined;
   }
 
-  /** Frees the memory of the Events that the log can replay. */
-  unload(): void {
-    const { first, last } = this.#offsets;
-    if (first === undefined || last === undefined) return;
-    this.unread = { after: first - 1, upTo: this.unread?.upTo ?? last };
-    for (let left = this.#entries.length; left > 0; left -= 1) {
+  /** Frees the memory of the Events that the log can replay, except for the first `keep`. */
+  unload(keep: number): void {
+    const { count } = this;
+    const upTo = this.unread?.upTo ?? this.#offsets.last;
+    let after: LogOffset | undefined;
+    for (let index = 0; index < count; index += 1) {
       const entry = this.shift();
-      if (entry !== undefined && entry.offset === undefined) this.#keep(entry);
+      if (entry === undefined) break;
+      if (index < keep || entry.offset === undefined) this.#keep(entry);
+      else after ??= entry.offset - 1;
     }
+    if (after !== undefined && upTo !== undefined) this.unread = { after, upTo };
   }
 
   #keep(entry: Entry): void {

@@ -35,7 +35,7 @@ export interface WorkerContext extends TurnContext, SessionHandling {
   /** Call it with each change in `queue.size`. */
   readonly onResize: (change: number) => void;
   /** Call it when `isBackingOff` has become true. */
-  readonly onBackoff: (worker: SessionWorker) => void;
+  readonly onBackoff: () => void;
 }
 
 /** The calls for one Event. */
@@ -69,6 +69,11 @@ export class SessionWorker implements Rereader {
     return this.#backoff !== undefined;
   }
 
+  /** Whether it has Events that the log never had, or is known to have dropped. */
+  get hasUnreplayable(): boolean {
+    return this.queue.unreplayable > 0 || this.#reported === 'only-in-memory';
+  }
+
   get session(): string | undefined {
     return this.queue.session;
   }
@@ -96,8 +101,8 @@ export class SessionWorker implements Rereader {
       const failures = await this.#step();
       if (failures === 0) continue;
       this.#backoff = new AbortController();
-      this.#context.onBackoff(this);
-      if (closing.aborted && log.durable === true && queue.unreplayable === 0) return;
+      this.#context.onBackoff();
+      if (closing.aborted && log.durable === true && !this.hasUnreplayable) return;
       const ms = backoffMs(failures - 1, closing.aborted ? CLOSING_BACKOFF : BACKOFF);
       if (!this.#context.ended.aborted) await delay(backgroundTimers, ms, this.#backoff.signal);
       this.#backoff = undefined;
@@ -128,15 +133,19 @@ export class SessionWorker implements Rereader {
     this.#reported = 'lost';
   }
 
-  /** Leaves the Events to the log, as far as it can replay them. The worker must be backing off. */
+  /** Leaves the Events to the log, as far as it can replay them. A call in progress keeps its own. */
   unload(): void {
-    this.#resize(() => this.queue.unload());
+    if (this.#reported === 'only-in-memory') return;
+    this.#resize(() => this.queue.unload(this.isBackingOff ? 0 : 1));
   }
 
-  /** Drops what `unload` has left in memory. The worker must be backing off. */
+  /** Frees all of its memory, even if that loses Events. The worker must be backing off. */
   dropUnreplayable(): void {
     const { name, report } = this.#context;
+    // `checkRetention` reports those that the log has dropped.
+    this.#resize(() => this.queue.unload(0));
     const count = this.queue.unreplayable;
+    if (count === 0) return;
     this.#resize(() => {
       while (this.queue.first !== undefined) this.queue.shift();
     });
