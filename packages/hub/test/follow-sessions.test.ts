@@ -357,6 +357,23 @@ it('close reports a failing Event that a durable log has dropped', async () => {
   expect(errors.at(-1)).toMatchObject({ code: 'closed' });
 });
 
+it('the retries of 1,200 hanging sessions leave room for a healthy one, and go on', async () => {
+  const log = durableLog();
+  const hang = vi.fn(() => withResolvers().promise);
+  const { handled } = follow(log, [], (id) => id.startsWith('s') && hang());
+  await send(
+    log,
+    range(1200, (index) => `s${index}.0`),
+  );
+  await vi.advanceTimersByTimeAsync(150_000);
+  const ids = range(100, (seq) => `a.${seq}`);
+  await send(log, ids);
+  expect(handled).toEqual(ids);
+  hang.mockClear();
+  await vi.advanceTimersByTimeAsync(30_000);
+  expect(hang).toHaveBeenCalledTimes(250);
+});
+
 it('any mix of failures, overflows and restarts handles each Event once, in order', async () => {
   const session = fc.constantFrom('a', 'b', 'c');
   const step = fc.oneof(

@@ -1,10 +1,14 @@
-import { coalesced, Fifo, Wakeup } from '@aepkit/utils';
+import { coalesced, Wakeup } from '@aepkit/utils';
 
 import type { Dispatcher, Entry, Progress, TurnContext } from './contracts.js';
+import { limitConcurrency } from './limit-concurrency.js';
 import { rereadPage } from './reread.js';
 import { type SessionHandling, SessionWorker, type WorkerContext } from './session-worker.js';
 
+/** A call that has timed out no longer counts, or calls that never return would end all retries. */
 const MAX_CALLS = 500;
+/** The part of those that may be retries, so that hanging ones leave room for healthy sessions. */
+const MAX_RETRIES = MAX_CALLS / 2;
 /** With this many sessions that have unhandled Events, later Events wait in the log. */
 const MAX_SESSIONS = 10_000;
 /** For the Events in memory, in UTF-16 code units of JSON. One more page may exceed it. */
@@ -24,15 +28,14 @@ export class SessionDispatcher implements Dispatcher {
   /** Workers that may be waiting for a read. */
   readonly #reading = new Set<SessionWorker>();
   readonly #changed = new Wakeup();
-  readonly #waitingCalls = new Fifo<() => void>();
-  #calls = 0;
   #size = 0;
 
   constructor(turn: TurnContext, handling: SessionHandling) {
     this.#context = {
       ...turn,
       ...handling,
-      limitCalls: (task) => this.#limitCalls(task),
+      limitCalls: limitConcurrency(MAX_CALLS),
+      limitRetries: limitConcurrency(MAX_RETRIES),
       requestRead: (worker) => {
         this.#reading.add(worker);
         void this.#reread();
@@ -178,19 +181,6 @@ export class SessionDispatcher implements Dispatcher {
       if (keptSize <= MAX_KEPT_SIZE || this.#size < MAX_SIZE) return;
       keptSize -= worker.queue.size;
       worker.dropUnreplayable();
-    }
-  }
-
-  async #limitCalls<T>(task: () => Promise<T>): Promise<T> {
-    if (this.#calls < MAX_CALLS) this.#calls += 1;
-    else await new Promise<void>((resolve) => this.#waitingCalls.push(resolve));
-    try {
-      return await task();
-    } finally {
-      // The slot passes straight to the call that has waited longest.
-      const next = this.#waitingCalls.shift();
-      if (next === undefined) this.#calls -= 1;
-      else next();
     }
   }
 }

@@ -4,6 +4,7 @@ import { backoffMs } from '@aepkit/utils/http';
 
 import type { LogOffset } from '../event-log.js';
 import { BACKOFF, type Entry, type TurnContext } from './contracts.js';
+import type { Limiter } from './limit-concurrency.js';
 import { evictedError, isNextEvicted, onlyInMemoryError, overflowError } from './losses.js';
 import type { Rereader } from './reread.js';
 import { type Range, SessionQueue } from './session-queue.js';
@@ -29,7 +30,9 @@ export interface SessionHandling {
 /** What the workers of a turn share. */
 export interface WorkerContext extends TurnContext, SessionHandling {
   /** Runs a call, once there aren't too many others. */
-  readonly limitCalls: <T>(task: () => Promise<T>) => Promise<T>;
+  readonly limitCalls: Limiter;
+  /** A retry has to pass this first. */
+  readonly limitRetries: Limiter;
   /** Asks for a call of `load`. */
   readonly requestRead: (worker: SessionWorker) => void;
   /** Call it with each change in `queue.size`. */
@@ -179,9 +182,12 @@ export class SessionWorker implements Rereader {
 
   /** Makes one call or one read. Returns how often the call has failed, or 0. */
   async #step(): Promise<number> {
-    const { limitCalls, requestRead } = this.#context;
+    const { limitCalls, limitRetries, requestRead } = this.#context;
     const entry = this.queue.first;
-    if (entry !== undefined) return await limitCalls(() => this.#attempt(entry));
+    if (entry !== undefined) {
+      const call = (): Promise<number> => limitCalls(() => this.#attempt(entry));
+      return await (this.#attempts?.hasSucceeded === false ? limitRetries(call) : call());
+    }
     requestRead(this);
     await this.#loaded.wait();
     return 0;
