@@ -124,9 +124,10 @@ it('at most 500 calls run at once, and beyond 10,000 sessions, Events wait in th
   const gate = withResolvers();
   const called = new Set<string>();
   const ids = range(10_000, (index) => `s${index}.0`);
-  const { handled, recover } = follow(log, ids, (id) => called.add(id) && gate.promise);
+  const { handled, errors, recover } = follow(log, ids, (id) => called.add(id) && gate.promise);
   await vi.advanceTimersByTimeAsync(0);
   await send(log, ids);
+  expect(errors).toEqual([]);
   await send(log, ['b.0']);
   expect(called.size).toBe(500);
   gate.resolve();
@@ -134,6 +135,7 @@ it('at most 500 calls run at once, and beyond 10,000 sessions, Events wait in th
   expect([called.size, handled]).toEqual([10_000, []]);
   await recover();
   expect(handled).toHaveLength(10_001);
+  expect(errors).toMatchObject([withMessage('10000 sessions')]);
 });
 
 it.each(['close', 'crash'])(

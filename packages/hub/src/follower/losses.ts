@@ -31,6 +31,11 @@ export function overflowError(name: string, count: number): LogError {
   return new LogError('replay-evicted', message);
 }
 
+export function tooManySessionsError(name: string, max: number): Error {
+  const message = `the follower ${name} has unhandled Events in ${max} sessions or more, so all later Events wait in the log. Fix or speed up its handler`;
+  return new Error(message);
+}
+
 export function stoppedError(name: string, detail: string): LogError {
   const message = `the follower ${name} stopped before it had handled every Event. ${detail}`;
   return new LogError('closed', message);

@@ -2,6 +2,7 @@ import { coalesced, Wakeup } from '@aepkit/utils';
 
 import type { Dispatcher, Entry, Progress, TurnContext } from './contracts.js';
 import { limitConcurrency } from './limit-concurrency.js';
+import { tooManySessionsError } from './losses.js';
 import { rereadPage } from './reread.js';
 import { type SessionHandling, SessionWorker, type WorkerContext } from './session-worker.js';
 
@@ -29,6 +30,7 @@ export class SessionDispatcher implements Dispatcher {
   readonly #reading = new Set<SessionWorker>();
   readonly #changed = new Wakeup();
   #size = 0;
+  #hasReportedLimit = false;
 
   constructor(turn: TurnContext, handling: SessionHandling) {
     this.#context = {
@@ -67,6 +69,13 @@ export class SessionDispatcher implements Dispatcher {
   }
 
   dispatch(entries: readonly Entry[]): Promise<void> {
+    const { name, report } = this.#context;
+    // Not at each page, while the count hovers around the limit.
+    if (this.#workers.size < MAX_SESSIONS / 2) this.#hasReportedLimit = false;
+    if (this.#workers.size >= MAX_SESSIONS && !this.#hasReportedLimit) {
+      this.#hasReportedLimit = true;
+      report(tooManySessionsError(name, MAX_SESSIONS));
+    }
     const pushAll = (): void => entries.forEach((entry) => this.#push(entry));
     return this.#whenRoom(pushAll, MAX_SESSIONS);
   }
