@@ -163,6 +163,8 @@ function followCommits(options: Omit<TurnOptions, 'closing'>): Follower {
     Promise.resolve()
       .then(task)
       .then(() => undefined, report);
+  // Not a shared signal, whose listeners would keep each cancelled dispatcher in memory for good.
+  let isOpen = true;
   const removeListener = log.onCommit((batch) => {
     const { signal } = new AbortController();
     const context = {
@@ -170,13 +172,19 @@ function followCommits(options: Omit<TurnOptions, 'closing'>): Follower {
       closing: signal,
       ended: signal,
       retry,
+      mayRetry: () => isOpen,
       onProgress: () => undefined,
     };
     void Promise.resolve(toEntries(batch)).then((entries) =>
       createDispatcher(context).dispatch(entries),
     );
   });
-  return { close: () => Promise.resolve().then(removeListener) };
+  return {
+    close() {
+      isOpen = false;
+      return Promise.resolve().then(removeListener);
+    },
+  };
 }
 
 /** For each log and name, resolves once all of its followers so far have stopped. */

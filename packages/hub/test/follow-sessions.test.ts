@@ -376,6 +376,20 @@ it('the retries of 1,200 hanging sessions leave room for a healthy one, and go o
   expect(hang).toHaveBeenCalledTimes(250);
 });
 
+it('on Cloudflare Workers, close ends the retries, but not the calls that succeed', async () => {
+  vi.stubGlobal('navigator', { userAgent: 'Cloudflare-Workers' });
+  const log = memoryLog();
+  const gate = withResolvers();
+  const before = (id: string) => id === 'b.0' && gate.promise;
+  const { handled, errors, recover, close } = follow(log, ['a.0'], before);
+  await send(log, ['a.0', 'b.0', 'b.1']);
+  await close();
+  gate.resolve();
+  await recover();
+  expect([handled, errors]).toMatchObject([['b.0', 'b.1'], [{ code: 'closed' }]]);
+  expect(vi.getTimerCount()).toBe(0);
+});
+
 it('any mix of failures, overflows and restarts handles each Event once, in order', async () => {
   const session = fc.constantFrom('a', 'b', 'c');
   const step = fc.oneof(

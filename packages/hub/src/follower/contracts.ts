@@ -34,6 +34,8 @@ export interface TurnContext extends Following {
   readonly ended: AbortSignal;
   /** Resolves once `task` has succeeded, or the turn has ended. */
   readonly retry: (task: () => unknown) => Promise<void>;
+  /** Where no signal can tell, returns false once the follower has been closed. */
+  readonly mayRetry?: () => boolean;
   /** Call it whenever `behind` may have changed. */
   readonly onProgress: () => void;
 }

@@ -5,7 +5,13 @@ import { backoffMs } from '@aepkit/utils/http';
 import type { LogOffset } from '../event-log.js';
 import { BACKOFF, type Entry, type TurnContext } from './contracts.js';
 import type { Limiter } from './limit-concurrency.js';
-import { evictedError, isNextEvicted, onlyInMemoryError, overflowError } from './losses.js';
+import {
+  evictedError,
+  isNextEvicted,
+  onlyInMemoryError,
+  overflowError,
+  stoppedError,
+} from './losses.js';
 import type { Rereader } from './reread.js';
 import { type Range, SessionQueue } from './session-queue.js';
 
@@ -93,7 +99,7 @@ export class SessionWorker implements Rereader {
 
   /** Resolves once the queue is empty, or its rest is left to the next turn. Never rejects. */
   async run(onEmpty: () => void): Promise<void> {
-    const { ended, closing, log } = this.#context;
+    const { ended, closing, log, name, report, mayRetry } = this.#context;
     const { queue } = this;
     while (!ended.aborted) {
       // In the same tick as the check, or an Event could be added to a queue that nobody serves.
@@ -109,6 +115,10 @@ export class SessionWorker implements Rereader {
       const ms = backoffMs(failures - 1, closing.aborted ? CLOSING_BACKOFF : BACKOFF);
       if (!this.#context.ended.aborted) await delay(backgroundTimers, ms, this.#backoff.signal);
       this.#backoff = undefined;
+      if (this.#attempts?.hasSucceeded === false && mayRetry?.() === false) {
+        report(stoppedError(name, 'On Cloudflare Workers, `close` ends the retries'));
+        return;
+      }
     }
   }
 
