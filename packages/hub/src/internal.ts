@@ -24,6 +24,7 @@ export { withLogErrors } from './errors.js';
 export { assertLog, replayRemaining, splitCursor } from './event-log.js';
 export { FairMap, toKey } from './fair-map.js';
 export { followSessions } from './follow-log.js';
+export { OnlyInMemoryError } from './follower/losses.js';
 export { IngestQueue } from './ingest-queue.js';
 export { enclosingKeys, PrefixIndex, prefixKey } from './prefix-index.js';
 export { MAX_TURNS } from './replay/turns.js';

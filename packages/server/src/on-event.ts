@@ -1,6 +1,6 @@
 import type { AepEvent } from '@aepkit/envelope';
 import type { EventLog, Follower } from '@aepkit/hub';
-import { followSessions } from '@aepkit/hub/internal';
+import { followSessions, OnlyInMemoryError } from '@aepkit/hub/internal';
 import { checkDuration, ownString } from '@aepkit/utils';
 
 import type { Logger } from './logger.js';
@@ -24,8 +24,9 @@ export interface OnEventOptions {
   readonly onEvent?: ((event: AepEvent) => unknown) | undefined;
   /**
    * How long to wait for a call of `onEvent`, in milliseconds. The Event is then retried, even
-   * though that call may still be running, until one of its calls succeeds. After `close`, other
-   * servers also wait this long for a call in progress, but at most five minutes.
+   * though that call may still be running, until one of its calls succeeds. So a call that has
+   * timed out can finish after those for later Events. After `close`, other servers also wait this
+   * long for a call in progress, but at most five minutes.
    * @defaultValue 30_000
    */
   readonly onEventTimeoutMs?: number | undefined;
@@ -62,13 +63,15 @@ export function watchEvents(
     },
     {
       graceMs: timeoutMs,
-      onError(err) {
-        const isDropped = ownString(err, 'code') === 'replay-evicted';
-        const message = isDropped
-          ? 'Events were dropped before onEvent had handled them'
-          : 'onEvent cannot follow the log';
-        logger.error({ err }, message);
-      },
+      onError: (err) => logger.error({ err }, describeError(err)),
     },
   );
+}
+
+function describeError(error: unknown): string {
+  if (error instanceof OnlyInMemoryError)
+    return 'onEvent is retrying Events that the log has dropped';
+  return ownString(error, 'code') === 'replay-evicted'
+    ? 'Events were dropped before onEvent had handled them'
+    : 'onEvent cannot follow the log';
 }

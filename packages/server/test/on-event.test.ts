@@ -89,9 +89,18 @@ it('onEvent says so when the log drops an Event that keeps failing', async () =>
   await send('a0', 'a1');
   await vi.advanceTimersByTimeAsync(1000);
   expect(messages.at(-1)).toMatchObject([
-    'Events were dropped before onEvent had handled them',
+    'onEvent is retrying Events that the log has dropped',
     { err: { code: 'replay-evicted' } },
   ]);
+});
+
+it('onEvent says so when Events were dropped while it was away', async () => {
+  const events = memoryLog({ buffer: 1 });
+  await events.setBookmark('follow:onEvent', '0');
+  await events.append([buildWire({ seq: 0 }), buildWire({ seq: 1 })]);
+  const { messages } = start(() => undefined, { events });
+  await vi.advanceTimersByTimeAsync(0);
+  expect(messages).toMatchObject([['Events were dropped before onEvent had handled them', {}]]);
 });
 
 it('without a log, a failure of onEvent goes to the console', async () => {

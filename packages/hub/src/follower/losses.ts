@@ -3,6 +3,9 @@ import type { ReplayHint } from '@aepkit/replay-buffer';
 import { LogError } from '../errors.js';
 import { type EventLog, type LogOffset, replayRemaining } from '../event-log.js';
 
+/** The log has dropped Events, but the follower has yet to lose them. */
+export class OnlyInMemoryError extends LogError {}
+
 /** Whether the log has dropped what directly follows an offset. */
 export async function isNextEvicted(
   log: EventLog,
@@ -17,13 +20,13 @@ export async function isNextEvicted(
 
 export function evictedError(name: string, session?: string): LogError {
   const events = session === undefined ? 'Events' : `Events of session ${JSON.stringify(session)}`;
-  const message = `${events} were removed from the log before the follower ${name} got them. Keep it running, or keep Events for longer`;
+  const message = `${events} were removed from the log before the follower ${name} got them. Keep Events for longer than it may be down or behind`;
   return new LogError('replay-evicted', message);
 }
 
 export function onlyInMemoryError(name: string, session: string): LogError {
   const message = `Events of session ${JSON.stringify(session)} were removed from the log before the follower ${name} had handled them. It keeps retrying from memory, but a restart or a full queue would lose them`;
-  return new LogError('replay-evicted', message);
+  return new OnlyInMemoryError('replay-evicted', message);
 }
 
 export function overflowError(name: string, count: number): LogError {
