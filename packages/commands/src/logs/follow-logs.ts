@@ -26,7 +26,7 @@ import {
 const MIN_POLL_INTERVAL_MS = 500;
 /** The poll interval is at least this many times the duration of the last scan. */
 const POLL_BACKOFF_FACTOR = 10;
-/** How long to keep reading the old logs after a symlink is retargeted. */
+/** How long to keep a log that a scan no longer finds: it may be behind a symlink, or come back. */
 const LINGER_MS = 60_000;
 const MIN_TRIM_BATCH = 100;
 
@@ -52,7 +52,7 @@ export interface FollowLogsOptions extends ReadLinesOptions {
   readonly last?: number | undefined;
   /**
    * Set to `false` to end after the existing Events, instead of waiting for more. A last line then
-   * needs no line feed, unless a call with `positions` can still get it later.
+   * needs no line feed, unless `from` is `'end'`, or a call with `positions` can get it later.
    *
    * @defaultValue true
    */
@@ -140,7 +140,7 @@ class LogsFollower {
 
     const isFolder = stats?.isDirectory() === true;
     this.#base = isFolder ? await resolveParent(path) : path;
-    if (this.#isSinglePass && (isFolder || stats?.isFile() === true)) {
+    if (this.#isSinglePass && this.#start === 'start' && (isFolder || stats?.isFile() === true)) {
       yield* this.#readAllOnce(isFolder);
       return;
     }
@@ -149,14 +149,15 @@ class LogsFollower {
     if (last !== undefined && stats !== undefined) {
       const existing = isFolder ? this.#readChangedLogs() : this.#readLog(path, { live: false });
       yield* await takeLast(existing, last, { byTime: isFolder });
+      if (this.#isSinglePass) return;
     }
     yield* isFolder ? this.#followFolder() : this.#readLog(path, { live });
   }
 
   /** Nothing will continue from here, so a last line counts even without its line feed. */
   get #isSinglePass(): boolean {
-    const { live, positions } = this.#options;
-    return live === false && positions === undefined && this.#start === 'start';
+    const { live, positions, from } = this.#options;
+    return live === false && positions === undefined && from !== 'end';
   }
 
   async *#readAllOnce(isFolder: boolean): AsyncGenerator<WireEvent> {
@@ -228,9 +229,9 @@ class LogsFollower {
       if (this.#options.signal?.aborted === true) return [];
       const fileStats = await Promise.all(log.files.map(statFile));
       const fingerprint = fileStats.map(toFingerprint).join('');
-      if (log.foundAt < startedAt && (fingerprint === '' || startedAt - log.foundAt > LINGER_MS)) {
+      if (log.foundAt < startedAt && startedAt - log.foundAt > LINGER_MS) {
         this.#logs.delete(path);
-      } else if (fingerprint !== log.fingerprint) {
+      } else if (fingerprint !== '' && fingerprint !== log.fingerprint) {
         this.#logs.set(path, { ...log, fingerprint });
         changed.push({ path, stats: fileStats[log.files.indexOf(path)] });
       }
@@ -279,7 +280,26 @@ class LogsFollower {
       item.type === 'tail' &&
       this.#options.live !== false &&
       item.file === follower.position()?.file;
-    return this.#selectEvents(path, this.#cursor.track(log, follower), isPending);
+    const items = this.#cursor.track(log, follower);
+    return this.#selectEvents(path, this.#isSinglePass ? this.#readTails(items) : items, isPending);
+  }
+
+  /** Replaces each `tail` with its Event, if that only lacks the line feed. */
+  async *#readTails(items: AsyncIterable<FollowItem>): AsyncGenerator<FollowItem | Line> {
+    const paths = new Map<string, string>();
+    for await (const item of items) {
+      if (item.type === 'opened') paths.set(item.file, item.path);
+      const path = item.type === 'tail' ? paths.get(item.file) : undefined;
+      if (item.type !== 'tail' || path === undefined) {
+        yield item;
+        continue;
+      }
+      // If the file has moved since, the `tail` reports the line.
+      const lines = await Array.fromAsync(readWholeFile(path, this.#options, item.start)).catch(
+        () => [],
+      );
+      yield lines.find(({ type }) => type === 'event') ?? item;
+    }
   }
 
   async *#selectEvents(

@@ -75,14 +75,16 @@ export async function* readLines(
  * Yields the items of a log that someone may still be writing. Unlike in {@link readLines}, a
  * half-written last line or an unknown version isn't `invalid`.
  *
+ * @param start the offset to start at, which the items' positions then count from
  * @throws {@link JsonlLogsError} `unreadable` if the file can't be read
  */
 export async function* readWholeFile(
   file: string,
   { maxLineBytes, signal }: ReadLinesOptions,
+  start?: number,
 ): AsyncGenerator<Line, void> {
   try {
-    for await (const item of readJsonl(openInput(file, { signal }), { maxLineBytes })) {
+    for await (const item of readJsonl(openInput(file, { signal }, start), { maxLineBytes })) {
       if (signal?.aborted === true) return;
       yield { file, ...item };
     }
@@ -91,8 +93,13 @@ export async function* readWholeFile(
   }
 }
 
-function openInput(file: string, { signal, stdin }: ReadLinesOptions): AsyncIterable<Uint8Array> {
-  const stream = file === STANDARD_INPUT ? (stdin ?? process.stdin) : createReadStream(file);
+function openInput(
+  file: string,
+  { signal, stdin }: ReadLinesOptions,
+  start?: number,
+): AsyncIterable<Uint8Array> {
+  const stream =
+    file === STANDARD_INPUT ? (stdin ?? process.stdin) : createReadStream(file, { start });
   return signal === undefined ? stream : addAbortSignal(signal, stream);
 }
 

@@ -40,6 +40,47 @@ it("followLogs waits silently for the rest of a folder's unfinished line", async
   expect(seen).toEqual(['opened', 'a1', 'opened', 'b2']);
 });
 
+it.each([
+  ['a.jsonl', undefined, ['a1', 'a3']],
+  ['a.jsonl', 1, ['a3']],
+  ['.', undefined, ['a1', 'a3']],
+  ['.', 1, ['a3']],
+])(
+  'followLogs from the oldest file of %s needs no last line feed (last: %s)',
+  async (name, last, ids) => {
+    await using dir = await tempDir();
+    await writeFile(dir.file('a.jsonl.1'), `${EVENTS[0]!.json}\n`);
+    await writeFile(dir.file('a.jsonl'), EVENTS[2]!.json);
+    expect(await readIds(dir.file(name), { from: 'oldest', last })).toEqual(ids);
+  },
+);
+
+it('followLogs from the oldest file reports a half-written last line', async () => {
+  await using dir = await tempDir();
+  await writeFile(dir.file('a.jsonl'), `${EVENTS[0]!.json}\n${EVENTS[2]!.json.slice(0, -5)}`);
+  const notes: unknown[] = [];
+  const ids = await readIds(dir.path, { from: 'oldest', onNote: (_, note) => notes.push(note) });
+  expect([ids, notes.at(-1)]).toMatchObject([['a1'], { type: 'tail', line: 2 }]);
+});
+
+it("followLogs doesn't repeat a folder's log that was missing for a poll", async () => {
+  await using dir = await tempDir();
+  await writeFile(dir.file('a.jsonl'), `${EVENTS[0]!.json}\n`);
+  const seen: string[] = [];
+  for await (const { event } of followLogs(dir.path)) {
+    seen.push(event.id);
+    if (seen.length === 1) {
+      rmSync(dir.file('a.jsonl'));
+      await writeFile(dir.file('b.jsonl'), `${EVENTS[1]!.json}\n`);
+    } else if (seen.length === 2) {
+      await writeFile(dir.file('a.jsonl'), `${EVENTS[0]!.json}\n${EVENTS[2]!.json}\n`);
+    } else {
+      break;
+    }
+  }
+  expect(seen).toEqual(['a1', 'b2', 'a3']);
+});
+
 it('followLogs continues at the stored positions', async () => {
   await using dir = await tempDir();
   let saved: LogPositions = {};
