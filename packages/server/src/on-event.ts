@@ -69,8 +69,9 @@ export function watchEvents(
 }
 
 function describeError(error: unknown): string {
-  if (error instanceof OnlyInMemoryError)
+  if (error instanceof OnlyInMemoryError) {
     return 'onEvent is retrying Events that the log has dropped';
+  }
   return ownString(error, 'code') === 'replay-evicted'
     ? 'Events were dropped before onEvent had handled them'
     : 'onEvent cannot follow the log';

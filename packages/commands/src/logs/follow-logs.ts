@@ -140,7 +140,7 @@ class LogsFollower {
 
     const isFolder = stats?.isDirectory() === true;
     this.#base = isFolder ? await resolveParent(path) : path;
-    if (this.#isSinglePass && this.#start === 'start' && (isFolder || stats?.isFile() === true)) {
+    if (this.#readsWholeFiles && (isFolder || stats?.isFile() === true)) {
       yield* this.#readAllOnce(isFolder);
       return;
     }
@@ -158,6 +158,10 @@ class LogsFollower {
   get #isSinglePass(): boolean {
     const { live, positions, from } = this.#options;
     return live === false && positions === undefined && from !== 'end';
+  }
+
+  get #readsWholeFiles(): boolean {
+    return this.#isSinglePass && this.#start === 'start';
   }
 
   async *#readAllOnce(isFolder: boolean): AsyncGenerator<WireEvent> {

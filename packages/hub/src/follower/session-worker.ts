@@ -146,7 +146,7 @@ export class SessionWorker implements Rereader {
     this.#reported = 'lost';
   }
 
-  /** Leaves the Events to the log, as far as it can replay them. A call in progress keeps its own. */
+  /** Leaves the Events to the log, as far as it can replay them. A busy worker keeps its first. */
   unload(): void {
     if (this.#reported === 'only-in-memory') return;
     this.#resize(() => this.queue.unload(this.isBackingOff ? 0 : 1));
@@ -173,7 +173,7 @@ export class SessionWorker implements Rereader {
     return isFailing && this.#reported === 'nothing' ? this.queue.place : this.queue.unread?.after;
   }
 
-  /** Reports it if the log has dropped an unhandled Event. It's `unknown` if the worker moved on. */
+  /** Reports it if the log has dropped an unhandled Event. Gives `unknown` if it moved on. */
   async checkRetention(): Promise<'retained' | 'evicted' | 'unknown'> {
     const { log, name, report } = this.#context;
     const { session } = this.queue;
