@@ -4,7 +4,13 @@ import { buildWire, loneSharing } from '@aepkit/testkit';
 import { withResolvers } from '@aepkit/utils';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 
-import { type EventLog, type FollowHandler, followLog, memoryLog } from '../src/index.js';
+import {
+  type EventLog,
+  type FollowHandler,
+  followLog,
+  memoryLog,
+  type Sharing,
+} from '../src/index.js';
 
 beforeEach(() => void vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] }));
 afterEach(() => {
@@ -270,11 +276,11 @@ it.each(['has returned', 'returns later', 'never returns'])(
     const lease = new AbortController();
     const gate = withResolvers();
     const setBookmark = vi.fn<EventLog['setBookmark']>().mockRejectedValue(new Error('cut'));
-    const shared = loneSharing();
-    shared.lead = (_name, task) => {
+    const lead: Sharing['lead'] = (_name, task) => {
       void task(lease.signal);
       return { close: () => Promise.resolve() };
     };
+    const shared = { ...loneSharing(), lead };
     const former = follow({ ...log, setBookmark, shared }, () => gate.promise);
     await append(log, at(0));
     if (call === 'has returned') gate.resolve();
