@@ -19,7 +19,7 @@ import { type Range, SessionQueue } from './session-queue.js';
 const CLOSING_BACKOFF = { ...BACKOFF, maxMs: 1000 };
 
 /** A call that threw `error`, or that timed out if `error` is absent. */
-export interface CallFailure {
+interface CallFailure {
   readonly wire: WireEvent;
   /** How many calls for this Event have failed, including this one. */
   readonly attempts: number;
