@@ -2,8 +2,8 @@ import type { TransportIssue } from './transport.js';
 
 export interface FlushOptions {
   /**
-   * How long to wait in milliseconds, or `Infinity`. It's final: the Events that are left won't
-   * delay the process's exit.
+   * How long to wait in milliseconds, or `Infinity`. It's final: the Events that are left get no
+   * retry that delays the process's exit.
    *
    * @defaultValue 5_000 for `flush`. `close` waits until 5 seconds pass without progress, or the
    * endpoint refuses the token or asks for a longer pause

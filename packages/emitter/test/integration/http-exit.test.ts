@@ -13,6 +13,8 @@ async function run(body: string, isAnswered = true) {
   const server = createServer(async (request, response) => {
     const lines = (await text(request)).trim().split('\n');
     if (!isAnswered || request.headers.authorization !== 'Bearer secret') return;
+    if (lines.some((line) => line.includes('job.refused')))
+      {return void response.writeHead(400).end();}
     for (const line of lines) types.add(parseEvent(line).event.type);
     response.writeHead(202).end();
   });
@@ -60,17 +62,23 @@ it('process.exit waits for nothing, even after an error that the program has han
   expect(await run(body)).toMatchObject({ code: 3, stdout: 'lost 1\n' });
 });
 
-it("a request that hangs doesn't hold the process after a flush's own timeout", async () => {
-  const exit = await run(`${TURN} await emitter.flush({ timeoutMs: 100 });`, false);
+it("a request that hangs doesn't hold the process after a close's own timeout", async () => {
+  const exit = await run(`${TURN} await emitter.close({ timeoutMs: 100 });`, false);
   expect(exit).toMatchObject({ code: 0, stdout: 'lost 2\n' });
 });
 
-it('short flushes abort no request while the program has other work', async () => {
-  const body = `${TURN}
-    for (let i = 0; i < 5; i += 1) {
-      await emitter.flush({ timeoutMs: 10 });
-      await new Promise((resolve) => setTimeout(resolve, 150));
-    }
-    console.log(emitter.stats().failures);`;
-  expect(await run(body, false)).toMatchObject({ stdout: '0\nlost 2\n' });
+it('at a crash, a refused Event costs no other', async () => {
+  const body = `session.emit('progress.status');
+    session.emit('x.acme.job.refused');
+    session.emit('x.acme.job.done');
+    throw new Error('boom');`;
+  const types = ['progress.status', 'x.acme.job.done'];
+  expect(await run(body)).toMatchObject({ stdout: 'lost 1\n', types });
+});
+
+it("a crash sends nothing past a user's wrapper", async () => {
+  const body = `const { send } = transport;
+    transport.send = (batch, options) => send([], options);
+    ${TURN} throw new Error('boom');`;
+  expect(await run(body)).toMatchObject({ stdout: 'lost 2\n', types: [] });
 });
