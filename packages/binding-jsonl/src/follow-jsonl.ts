@@ -121,7 +121,10 @@ export class JsonlFollower implements AsyncIterable<FollowItem> {
         yield* this.#readCurrent();
         yield* this.#lateFiles.read();
         yield* this.#followPath(reason);
-        if (this.#settings.live === false) return yield this.#current?.rest() ?? [];
+        if (this.#settings.live !== false) continue;
+        return yield [...this.#lateFiles.tails, this.#current].flatMap(
+          (tail) => tail?.rest() ?? [],
+        );
       }
     } catch (cause) {
       throw followError(cause, this.#path);

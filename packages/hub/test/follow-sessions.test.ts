@@ -296,6 +296,7 @@ it('a slow call with 40 MB behind it holds up no other session, and its own stay
   const ids = range(40, (seq) => `a.${seq}`);
   await sendLarge(log, ids);
   await send(log, ['b.0']);
+  await vi.advanceTimersByTimeAsync(1000);
   expect(handled).toEqual(['b.0']);
   gate.resolve();
   await vi.advanceTimersByTimeAsync(0);
@@ -374,6 +375,44 @@ it('the retries of 1,200 hanging sessions leave room for a healthy one, and go o
   hang.mockClear();
   await vi.advanceTimersByTimeAsync(30_000);
   expect(hang).toHaveBeenCalledTimes(250);
+});
+
+it('a session that is merely busy keeps its Events, even if the log drops them', async () => {
+  const log = durableLog(5);
+  const slowly = () => new Promise((resolve) => setTimeout(resolve, 50));
+  const { handled, errors } = follow(log, [], slowly);
+  const ids = range(22, (seq) => `a.${seq}`);
+  await sendLarge(log, ids);
+  await vi.advanceTimersByTimeAsync(5000);
+  expect([handled, errors]).toEqual([ids, []]);
+});
+
+it('on a log in memory, sessions that hang at different times make room for another', async () => {
+  const log = memoryLog();
+  const { handled } = follow(log, [], (id) => id.startsWith('s') && withResolvers().promise);
+  for (const id of range(40, (index) => `s${index}.0`)) {
+    await send(log, [id], MEGABYTE.slice(0, 450_000));
+    await vi.advanceTimersByTimeAsync(750);
+  }
+  await send(log, ['a.0']);
+  await vi.advanceTimersByTimeAsync(30_000);
+  expect(handled).toEqual(['a.0']);
+});
+
+it("a session that has recovered from an eviction doesn't delay close", async () => {
+  const log = durableLog(2);
+  const gate = withResolvers();
+  const before = (id: string) => id === 'a.2' && gate.promise;
+  const { failing, errors, recover, close } = follow(log, ['a.0'], before);
+  await send(log, ['a.0', 'a.1', 'a.2']);
+  await vi.advanceTimersByTimeAsync(1000);
+  await recover();
+  failing.add('a.3');
+  await send(log, ['a.3']);
+  gate.resolve();
+  await vi.advanceTimersByTimeAsync(0);
+  await Promise.all([close(), vi.advanceTimersByTimeAsync(5000)]);
+  expect(errors).toMatchObject([withMessage('from memory')]);
 });
 
 it('on Cloudflare Workers, close ends the retries, but not the calls that succeed', async () => {

@@ -55,6 +55,13 @@ it.each([
   },
 );
 
+it("followLogs reads a rotated file's last Event without a line feed", async () => {
+  await using dir = await tempDir();
+  await writeFile(dir.file('a.jsonl.1'), EVENTS[0]!.json);
+  await writeFile(dir.file('a.jsonl'), `${EVENTS[2]!.json}\n`);
+  expect(await readIds(dir.file('a.jsonl'), { from: 'oldest' })).toHaveLength(2);
+});
+
 it('followLogs from the oldest file reports a half-written last line', async () => {
   await using dir = await tempDir();
   await writeFile(dir.file('a.jsonl'), `${EVENTS[0]!.json}\n${EVENTS[2]!.json.slice(0, -5)}`);

@@ -1,4 +1,4 @@
-import { coalesced, Wakeup } from '@aepkit/utils';
+import { backgroundTimers, coalesced, delay, Wakeup } from '@aepkit/utils';
 
 import type { Dispatcher, Entry, Progress, TurnContext } from './contracts.js';
 import { limitConcurrency } from './limit-concurrency.js';
@@ -16,6 +16,8 @@ const MAX_SESSIONS = 10_000;
 const MAX_SIZE = 16_777_216;
 /** The part of that which failing sessions may fill with Events that the log may not replay. */
 const MAX_KEPT_SIZE = MAX_SIZE / 2;
+/** If memory is full for this long, the sessions whose calls haven't returned make room. */
+const STALL_MS = 1000;
 
 /**
  * Gives each session with unhandled Events a worker, so that a failing Event holds up no other
@@ -31,6 +33,7 @@ export class SessionDispatcher implements Dispatcher {
   readonly #changed = new Wakeup();
   #size = 0;
   #hasReportedLimit = false;
+  #watchForStalls: Promise<void> | undefined;
 
   constructor(turn: TurnContext, handling: SessionHandling) {
     this.#context = {
@@ -164,32 +167,51 @@ export class SessionDispatcher implements Dispatcher {
         await task();
         return;
       }
+      if (this.#size >= MAX_SIZE) this.#watchForStalls ??= this.#unloadStalled();
       await this.#changed.wait();
     }
   }
 
+  /** A session that's merely busy keeps its Events, which the log might drop in the meantime. */
+  async #unloadStalled(): Promise<void> {
+    const { log, ended } = this.#context;
+    if (log.durable !== true) return;
+    const before = Array.from(
+      this.#workers.values(),
+      (worker) => [worker, worker.current] as const,
+    );
+    await delay(backgroundTimers, STALL_MS, ended);
+    const stalled = before.flatMap(([worker, current]) =>
+      current === worker.current && !worker.hasUnreplayable ? worker : [],
+    );
+    for (const worker of stalled.sort(largestFirst)) if (this.#size >= MAX_SIZE) worker.unload();
+    this.#watchForStalls = undefined;
+    this.#changed.wake();
+  }
+
   #freeMemory(): void {
-    const isDurable = this.#context.log.durable === true;
-    const workers = [...this.#workers.values()]
-      .filter(
-        (worker) =>
-          worker.isBackingOff || (isDurable && worker.queue.count > 1 && !worker.hasUnreplayable),
-      )
-      .sort((a, b) => b.queue.size - a.queue.size);
-    const failing = workers.filter(({ isBackingOff }) => isBackingOff);
+    const failing = [...this.#workers.values()].filter(({ isFailing }) => isFailing);
     const failingSize = (): number => failing.reduce((sum, { queue }) => sum + queue.size, 0);
     // The burst that has filled our memory may also evict their Events from a log in memory.
-    if (!isDurable && failingSize() <= MAX_KEPT_SIZE) return;
+    if (this.#context.log.durable !== true && failingSize() <= MAX_KEPT_SIZE) return;
 
-    for (const worker of workers) {
+    const waiting = failing.filter(({ isBackingOff }) => isBackingOff).sort(largestFirst);
+    for (const worker of waiting) {
       worker.unload();
       if (this.#size < MAX_SIZE) return;
     }
-    let keptSize = failingSize();
-    for (const worker of failing) {
+    let keptSize = failing.reduce(
+      (sum, { queue, hasUnreplayable }) => sum + (hasUnreplayable ? queue.size : 0),
+      0,
+    );
+    for (const worker of waiting) {
       if (keptSize <= MAX_KEPT_SIZE || this.#size < MAX_SIZE) return;
       keptSize -= worker.queue.size;
       worker.dropUnreplayable();
     }
   }
+}
+
+function largestFirst(a: SessionWorker, b: SessionWorker): number {
+  return b.queue.size - a.queue.size;
 }

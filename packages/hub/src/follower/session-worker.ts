@@ -67,6 +67,8 @@ export class SessionWorker implements Rereader {
   readonly #loaded = new Wakeup();
   /** The worst that has been reported since the session last caught up with the log. */
   #reported: 'nothing' | 'only-in-memory' | 'lost' = 'nothing';
+  /** The log's offset at the report of `only-in-memory`, which says nothing about later Events. */
+  #reportedUpTo: LogOffset = 0;
 
   constructor(context: WorkerContext, session: string | undefined) {
     this.#context = context;
@@ -76,6 +78,16 @@ export class SessionWorker implements Rereader {
   /** Whether it's waiting to retry, so that Events may be taken from the queue. */
   get isBackingOff(): boolean {
     return this.#backoff !== undefined;
+  }
+
+  /** Whether a call for its first Event has failed. */
+  get isFailing(): boolean {
+    return (this.#attempts?.failures ?? 0) > 0;
+  }
+
+  /** Identifies the Event that it's working on, so that a caller can tell if it has moved on. */
+  get current(): object | undefined {
+    return this.#attempts;
   }
 
   /** Whether it has Events that the log never had, or is known to have dropped. */
@@ -90,7 +102,7 @@ export class SessionWorker implements Rereader {
   get wanted(): Range | undefined {
     const { unread } = this.queue;
     if (unread === undefined || this.isBackingOff) return undefined;
-    if ((this.#attempts?.failures ?? 0) === 0) return unread;
+    if (!this.isFailing) return unread;
     // While an Event keeps failing, those after it would only be unloaded again.
     if (this.queue.first !== undefined) return undefined;
     const next = unread.after + 1;
@@ -169,8 +181,8 @@ export class SessionWorker implements Rereader {
   /** The offset for `checkRetention`, unless the session is healthy or its loss is reported. */
   get offsetToCheck(): LogOffset | undefined {
     if (this.#reported === 'lost') return undefined;
-    const isFailing = (this.#attempts?.failures ?? 0) > 0;
-    return isFailing && this.#reported === 'nothing' ? this.queue.place : this.queue.unread?.after;
+    const checksQueue = this.isFailing && this.#reported === 'nothing';
+    return checksQueue ? this.queue.place : this.queue.unread?.after;
   }
 
   /** Reports it if the log has dropped an unhandled Event. Gives `unknown` if it moved on. */
@@ -185,6 +197,7 @@ export class SessionWorker implements Rereader {
       this.reportLoss();
     } else {
       this.#reported = 'only-in-memory';
+      this.#reportedUpTo = log.offset();
       report(onlyInMemoryError(name, session));
     }
     return 'evicted';
@@ -222,6 +235,8 @@ export class SessionWorker implements Rereader {
     }
     this.#attempts = undefined;
     this.#resize(() => this.queue.shift());
+    const isPastReport = (this.queue.first?.offset ?? 0) > this.#reportedUpTo;
+    if (this.#reported === 'only-in-memory' && isPastReport) this.#reported = 'nothing';
     onProgress();
     return 0;
   }
