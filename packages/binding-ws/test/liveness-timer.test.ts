@@ -14,7 +14,7 @@ it('server rarely checks a paused connection with an overdue message, and ends i
   } as ResolvedBindingOptions;
   const wire = { buffered: 0, ping: vi.fn(), unfinished: { since: performance.now(), bytes: 1 } };
   const host = { options, wire, paused: vi.fn(() => true), ping: vi.fn(), end: vi.fn() };
-  const liveness = new Liveness(host);
+  const liveness = new Liveness({ ...host, isConsumer: false });
   vi.advanceTimersByTime(5000);
   expect(host.paused.mock.calls.length).toBeLessThan(50);
   expect(host.end).not.toHaveBeenCalled();

@@ -33,7 +33,7 @@ export class SessionDispatcher implements Dispatcher {
   readonly #changed = new Wakeup();
   #size = 0;
   #hasReportedLimit = false;
-  #watchForStalls: Promise<void> | undefined;
+  #isWatchingStalls = false;
 
   constructor(turn: TurnContext, handling: SessionHandling) {
     this.#context = {
@@ -167,7 +167,7 @@ export class SessionDispatcher implements Dispatcher {
         await task();
         return;
       }
-      if (this.#size >= MAX_SIZE) this.#watchForStalls ??= this.#unloadStalled();
+      if (this.#size >= MAX_SIZE) void this.#unloadStalled();
       await this.#changed.wait();
     }
   }
@@ -175,7 +175,8 @@ export class SessionDispatcher implements Dispatcher {
   /** A session that's merely busy keeps its Events, which the log might drop in the meantime. */
   async #unloadStalled(): Promise<void> {
     const { log, ended } = this.#context;
-    if (log.durable !== true) return;
+    if (log.durable !== true || this.#isWatchingStalls) return;
+    this.#isWatchingStalls = true;
     const before = Array.from(
       this.#workers.values(),
       (worker) => [worker, worker.current] as const,
@@ -185,7 +186,7 @@ export class SessionDispatcher implements Dispatcher {
       current === worker.current && !worker.hasUnreplayable ? worker : [],
     );
     for (const worker of stalled.sort(largestFirst)) if (this.#size >= MAX_SIZE) worker.unload();
-    this.#watchForStalls = undefined;
+    this.#isWatchingStalls = false;
     this.#changed.wake();
   }
 
