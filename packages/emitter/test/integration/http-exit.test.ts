@@ -13,8 +13,9 @@ async function run(body: string, isAnswered = true) {
   const server = createServer(async (request, response) => {
     const lines = (await text(request)).trim().split('\n');
     if (!isAnswered || request.headers.authorization !== 'Bearer secret') return;
-    if (lines.some((line) => line.includes('job.refused')))
-      {return void response.writeHead(400).end();}
+    if (lines.some((line) => line.includes('job.refused'))) {
+      return void response.writeHead(400).end();
+    }
     for (const line of lines) types.add(parseEvent(line).event.type);
     response.writeHead(202).end();
   });

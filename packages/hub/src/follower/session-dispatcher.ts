@@ -179,11 +179,11 @@ export class SessionDispatcher implements Dispatcher {
     this.#isWatchingStalls = true;
     const before = Array.from(
       this.#workers.values(),
-      (worker) => [worker, worker.current] as const,
+      (worker) => [worker, worker.handled] as const,
     );
     await delay(backgroundTimers, STALL_MS, ended);
-    const stalled = before.flatMap(([worker, current]) =>
-      current === worker.current && !worker.hasUnreplayable ? worker : [],
+    const stalled = before.flatMap(([worker, handled]) =>
+      handled === worker.handled && !worker.hasUnreplayable ? worker : [],
     );
     for (const worker of stalled.sort(largestFirst)) if (this.#size >= MAX_SIZE) worker.unload();
     this.#isWatchingStalls = false;
@@ -192,25 +192,26 @@ export class SessionDispatcher implements Dispatcher {
 
   #freeMemory(): void {
     const failing = [...this.#workers.values()].filter(({ isFailing }) => isFailing);
-    const failingSize = (): number => failing.reduce((sum, { queue }) => sum + queue.size, 0);
     // The burst that has filled our memory may also evict their Events from a log in memory.
-    if (this.#context.log.durable !== true && failingSize() <= MAX_KEPT_SIZE) return;
+    if (this.#context.log.durable !== true && totalSize(failing) <= MAX_KEPT_SIZE) return;
 
     const waiting = failing.filter(({ isBackingOff }) => isBackingOff).sort(largestFirst);
     for (const worker of waiting) {
       worker.unload();
       if (this.#size < MAX_SIZE) return;
     }
-    let keptSize = failing.reduce(
-      (sum, { queue, hasUnreplayable }) => sum + (hasUnreplayable ? queue.size : 0),
-      0,
-    );
+    // Only these are known to hold nothing more that the log could replay.
+    let keptSize = totalSize(waiting);
     for (const worker of waiting) {
       if (keptSize <= MAX_KEPT_SIZE || this.#size < MAX_SIZE) return;
       keptSize -= worker.queue.size;
       worker.dropUnreplayable();
     }
   }
+}
+
+function totalSize(workers: readonly SessionWorker[]): number {
+  return workers.reduce((sum, { queue }) => sum + queue.size, 0);
 }
 
 function largestFirst(a: SessionWorker, b: SessionWorker): number {

@@ -58,6 +58,8 @@ interface Attempts {
 /** Handles one session's Events in order, and retries each until it succeeds. */
 export class SessionWorker implements Rereader {
   readonly queue: SessionQueue;
+  /** How many Events it has handled. */
+  handled = 0;
   readonly #context: WorkerContext;
   /** For the first Event in the queue, even while that's unloaded. */
   #attempts: Attempts | undefined;
@@ -83,11 +85,6 @@ export class SessionWorker implements Rereader {
   /** Whether a call for its first Event has failed. */
   get isFailing(): boolean {
     return (this.#attempts?.failures ?? 0) > 0;
-  }
-
-  /** Identifies the Event that it's working on, so that a caller can tell if it has moved on. */
-  get current(): object | undefined {
-    return this.#attempts;
   }
 
   /** Whether it has Events that the log never had, or is known to have dropped. */
@@ -235,6 +232,7 @@ export class SessionWorker implements Rereader {
     }
     this.#attempts = undefined;
     this.#resize(() => this.queue.shift());
+    this.handled += 1;
     const isPastReport = (this.queue.first?.offset ?? 0) > this.#reportedUpTo;
     if (this.#reported === 'only-in-memory' && isPastReport) this.#reported = 'nothing';
     onProgress();
