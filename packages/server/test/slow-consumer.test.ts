@@ -26,29 +26,24 @@ async function startWithStalledConsumers(count: number) {
   for (let n = 0; n < count; n += 1) await caller.subscribe({}, STALLED, left.signal);
 
   let seq = 0;
-  async function flood(severity: 'info' | 'notice'): Promise<void> {
+  async function flood(attributes = {}): Promise<void> {
     for (let n = 0; n < 12; n += 1) {
-      const { json } = buildWire({ seq: seq++, severity, subject: 'x'.repeat(500_000) });
+      const { json } = buildWire({ seq: seq++, subject: 'x'.repeat(500_000), ...attributes });
       await caller.ingest(Buffer.from(json));
     }
   }
   return { aep, warn, flood };
 }
 
-it('a server names the consumer that it drops Events for once a minute, and says when it hangs up', async () => {
+it('a server names the consumer that falls behind, and says when it hangs up', async () => {
   const { aep, warn, flood } = await startWithStalledConsumers(1);
   const consumer = { caller: 'default', origin: '127.0.0.1' };
-  await flood('info');
-  expect(warn.mock.calls).toMatchObject([[consumer, expect.stringContaining('dropped')]]);
-  const { dropped, queuedBytes } = aep.hub.stats();
-  expect(dropped).toBeGreaterThan(1);
-  expect(aep.hub.connections()).toMatchObject([{ role: 'consumer', dropped, queuedBytes }]);
+  await flood();
+  expect(warn.mock.calls).toMatchObject([[consumer, expect.stringContaining('fallen behind')]]);
+  expect(aep.hub.connections()).toMatchObject([{ role: 'consumer', isBehind: true, dropped: 0 }]);
 
-  const clock = vi.spyOn(performance, 'now').mockReturnValue(performance.now() + 60_000);
-  onTestFinished(() => clock.mockRestore());
-  await flood('notice');
+  await flood({ type: 'agent.idle', session: undefined, seq: undefined });
   expect(warn.mock.calls.slice(1)).toMatchObject([
-    [consumer, expect.stringContaining('dropped')],
     [consumer, expect.stringContaining('disconnected')],
   ]);
 });
@@ -62,6 +57,6 @@ it("a server without a log doesn't print rejected requests", async () => {
 
 it('many slow consumers cannot flood the log', async () => {
   const { warn, flood } = await startWithStalledConsumers(30);
-  await flood('info');
+  await flood();
   expect(warn).toHaveBeenCalledTimes(20);
 });
