@@ -173,7 +173,7 @@ it.each<[string, (log: EventLog) => Partial<EventLog>]>([
   ['restart-cursor', () => ({ durable: true })],
 ])('the check %s catches a log that breaks its rule', async (name, mistake) => {
   const open = () => {
-    const log = memoryLog();
+    const log = memoryLog({ maxSessions: 1000 });
     return { ...log, ...mistake(log) };
   };
   expect(await runOnly(name, { open })).toMatchObject({ result: 'failed' });

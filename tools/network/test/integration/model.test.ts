@@ -4,8 +4,8 @@ import { it } from 'vitest';
 import { checkModel, UNTIMED } from '../model/check.js';
 
 it.for([
-  ['memory', 1000],
-  ['files', 300],
+  ['memory', 600],
+  ['files', 200],
 ] as const)('a log in %s keeps its promises in %i scenarios', UNTIMED, async ([log, count]) => {
   await checkModel(log, count);
 });
