@@ -4,8 +4,8 @@ import type { Timers } from '@aepkit/utils';
 
 import type { Moment } from './history.js';
 
-/** The hub and the client pass a message on within this many turns of the event loop. */
-const TURNS = 3;
+/** A message moves on within this many turns of the event loop. Each filtered Event takes one. */
+const TURNS = 8;
 
 /** Orders everything that happens in a scenario, and can tell when nothing moves anymore. */
 export class Timeline {
