@@ -2,8 +2,8 @@ import type { TransportIssue } from './transport.js';
 
 export interface FlushOptions {
   /**
-   * How long to wait in milliseconds, or `Infinity`. It's final: the Events that are left get no
-   * retry that delays the process's exit.
+   * How long to wait in milliseconds, or `Infinity`. After that, `close` gives up on the Events
+   * that are left. `flush` leaves them to be sent, but the exit doesn't wait for a backoff.
    *
    * @defaultValue 5_000 for `flush`. `close` waits until 5 seconds pass without progress, or the
    * endpoint refuses the token or asks for a longer pause
