@@ -57,8 +57,6 @@ export class JsonlFollower implements AsyncIterable<FollowItem> {
   readonly #watcher: Watcher;
   readonly #lateFiles: LateFiles;
   readonly #opener: FileOpener;
-  /** The late files of a saved position, with their offsets in it. */
-  readonly #resumedOffsets = new WeakMap<Tail, number>();
   #isStarted = false;
   #isReportedMissing = false;
   #current: Tail | undefined;
@@ -124,11 +122,9 @@ export class JsonlFollower implements AsyncIterable<FollowItem> {
         yield* this.#lateFiles.read();
         yield* this.#followPath(reason);
         if (this.#settings.live !== false) continue;
-        // An earlier pass has reported the last line of a late file that has no new ones.
-        const late = this.#lateFiles.tails.filter(
-          (tail) => tail.position().offset !== this.#resumedOffsets.get(tail),
+        return yield [...this.#lateFiles.tails, this.#current].flatMap(
+          (tail) => tail?.rest() ?? [],
         );
-        return yield [...late, this.#current].flatMap((tail) => tail?.rest() ?? []);
       }
     } catch (cause) {
       throw followError(cause, this.#path);
@@ -202,12 +198,8 @@ export class JsonlFollower implements AsyncIterable<FollowItem> {
     const gone: JsonlPosition[] = [];
     for (const position of positions) {
       const tail = await this.#opener.openAtPosition(position, files);
-      if (tail === undefined) {
-        gone.push(position);
-        continue;
-      }
-      this.#lateFiles.add(tail);
-      this.#resumedOffsets.set(tail, position.offset);
+      if (tail === undefined) gone.push(position);
+      else this.#lateFiles.add(tail);
     }
     return gone;
   }

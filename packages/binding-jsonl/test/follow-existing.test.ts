@@ -51,25 +51,6 @@ describe('followJsonl with live: false', () => {
     expect(ids((await look(path, third.position)).items)).toEqual([]);
   });
 
-  it("only the first of several passes reports a rotated file's half-written line", async () => {
-    await using dir = await tempDir();
-    const path = dir.file('a.jsonl');
-    writeFileSync(path, lines(0, 1));
-    const first = await look(path);
-    appendFileSync(path, events[1]!.json.slice(0, 9));
-    renameSync(path, `${path}.1`);
-    writeFileSync(path, lines(2, 3));
-    const second = await look(path, first.position);
-    expect(others(second.items)).toContain('tail');
-    const third = await look(path, second.position);
-    expect(others(third.items)).not.toContain('tail');
-
-    appendFileSync(`${path}.1`, `${events[1]!.json.slice(9)}\n{"aep"`);
-    const fourth = await look(path, third.position);
-    expect(ids(fourth.items)).toEqual([names[1]]);
-    expect(others(fourth.items)).toContain('tail');
-  });
-
   it.each([
     ['still at the path', false],
     ['rotated too', true],

@@ -9,7 +9,7 @@ import {
   type ListSiblings,
 } from '@aepkit/binding-jsonl/follow';
 import type { WireEvent } from '@aepkit/envelope';
-import { defined, delay, systemTimers } from '@aepkit/utils';
+import { BoundedMap, defined, delay, systemTimers } from '@aepkit/utils';
 
 import { JsonlLogsError } from './errors.js';
 import { walkLogs } from './find-logs.js';
@@ -29,6 +29,7 @@ const POLL_BACKOFF_FACTOR = 10;
 /** How long to keep a log that a scan no longer finds: it may be behind a symlink, or come back. */
 const LINGER_MS = 60_000;
 const MIN_TRIM_BATCH = 100;
+const MAX_REPORTED_TAILS = 10_000;
 
 /**
  * Anything in a log other than an Event. These two are each reported once:
@@ -110,6 +111,8 @@ class LogsFollower {
   readonly #logs = new Map<string, TrackedLog>();
   /** Paths that the last scan skipped. */
   #skippedPaths = new Set<string>();
+  /** Every pass over a log finds the half-written lines of its rotated files again. */
+  readonly #reportedTails = new BoundedMap<true>(MAX_REPORTED_TAILS);
   /** Where to begin in a log that has no position. */
   #start: 'start' | 'oldest' | 'end';
   /** Position keys are relative to this path. A symlinked root may be retargeted later. */
@@ -279,13 +282,17 @@ class LogsFollower {
     const from = this.#cursor.positions.get(log) ?? this.#start;
     const options = defined({ from, live, watch: live, signal, maxLineBytes });
     const follower = followJsonl(path, { ...options, listSiblings });
-    // While we follow, a later pass gets the rest of the line.
-    const isPending = (item: FollowItem | Line): boolean =>
-      item.type === 'tail' &&
-      this.#options.live !== false &&
-      item.file === follower.position()?.file;
+    const isIgnored = (item: FollowItem | Line): boolean => {
+      if (item.type !== 'tail' || this.#options.live === false) return false;
+      // While we follow, a later pass gets the rest of the line.
+      if (item.file === follower.position()?.file) return true;
+      const key = `${item.file} ${item.start} ${item.end} ${log}`;
+      const isReported = this.#reportedTails.get(key) === true;
+      this.#reportedTails.set(key, true);
+      return isReported;
+    };
     const items = this.#cursor.track(log, follower);
-    return this.#selectEvents(path, this.#isSinglePass ? this.#readTails(items) : items, isPending);
+    return this.#selectEvents(path, this.#isSinglePass ? this.#readTails(items) : items, isIgnored);
   }
 
   /** Replaces each `tail` with its Event, if that only lacks the line feed. */

@@ -1,5 +1,5 @@
 import { rmSync } from 'node:fs';
-import { mkdir, readdir, utimes, writeFile } from 'node:fs/promises';
+import { appendFile, mkdir, readdir, utimes, writeFile } from 'node:fs/promises';
 
 import { buildWire, tempDir } from '@aepkit/testkit';
 import { expect, it } from 'vitest';
@@ -38,6 +38,30 @@ it("followLogs waits silently for the rest of a folder's unfinished line", async
     if (event.id === 'b2') break;
   }
   expect(seen).toEqual(['opened', 'a1', 'opened', 'b2']);
+});
+
+it("followLogs reports each of a rotated file's half-written lines once", async () => {
+  await using dir = await tempDir();
+  const line = (id: string) => `${event(id, 'a', 1).json}\n`;
+  await writeFile(dir.file('a.jsonl.1'), `${line('old')}{"aep"`);
+  await writeFile(dir.file('a.jsonl.2'), line('older'));
+  await writeFile(dir.file('a.jsonl'), line('a1'));
+  // Each Event of this log shows that a pass over the other has ended.
+  await writeFile(dir.file('b.jsonl'), line('b1'));
+  const lengths: number[] = [];
+  for await (const { event } of followLogs(dir.path, {
+    from: 'oldest',
+    onNote: (_, note) => note.type === 'tail' && lengths.push(note.end - note.start),
+  })) {
+    if (event.id === 'b1') {
+      // A writer that still has a rotated file open dies in the middle of a line.
+      await appendFile(dir.file('a.jsonl.2'), '{');
+      await appendFile(dir.file('a.jsonl'), line('a2'));
+    }
+    if (event.id === 'a2') await appendFile(dir.file('b.jsonl'), line('b2'));
+    if (event.id === 'b2') break;
+  }
+  expect(lengths).toEqual([6, 1]);
 });
 
 it.each([
