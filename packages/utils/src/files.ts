@@ -6,6 +6,7 @@ import {
   mkdirSync,
   openSync,
   readFileSync,
+  readSync,
   realpathSync,
   type Stats,
   statSync,
@@ -198,6 +199,46 @@ function isTrustedOwner(uid: number): boolean {
 }
 
 const MAX_SECRET_BYTES = 1_048_576;
+
+/**
+ * Decodes the content of a text file, without its byte-order mark.
+ *
+ * @throws {@link CodedError} `not-utf8`
+ */
+export function decodeTextFile(bytes: Uint8Array, path: string): string {
+  try {
+    // UTF-16 without a mark, which PowerShell's `>>` appends, is valid UTF-8 that's full of NULs.
+    if (bytes.includes(0)) throw new TypeError('it has a NUL');
+    return new TextDecoder('utf-8', { fatal: true }).decode(bytes);
+  } catch (cause) {
+    throw new CodedError('not-utf8', `${path} isn't UTF-8 text. Save it as UTF-8`, { cause });
+  }
+}
+
+/**
+ * Reads a text file or a pipe. File system errors propagate.
+ *
+ * @param maxBytes the size limit, 1 MiB by default
+ * @throws {@link CodedError} `too-large` or `not-utf8`
+ */
+export function readTextFile(path: string, maxBytes: number = MAX_SECRET_BYTES): string {
+  const file = openSync(path, 'r');
+  try {
+    const chunks: Uint8Array[] = [];
+    const { size } = fstatSync(file);
+    // A pipe has no size, and may never end.
+    for (let total = 0; Math.max(size, total) <= maxBytes;) {
+      const chunk = Buffer.allocUnsafe(65_536);
+      const length = readSync(file, chunk);
+      if (length === 0) return decodeTextFile(Buffer.concat(chunks), path);
+      chunks.push(chunk.subarray(0, length));
+      total += length;
+    }
+    throw new CodedError('too-large', `${path} is larger than ${String(maxBytes)} bytes`);
+  } finally {
+    closeSync(file);
+  }
+}
 
 /**
  * Reads a file in which aepkit keeps secrets of its own. File system errors propagate.

@@ -18,6 +18,7 @@ import {
   makeFolder,
   readPrivateFile,
   readSecretFile,
+  readTextFile,
   realPath,
   replaceFile,
   resolveLinks,
@@ -269,5 +270,34 @@ describe('readSecretFile', () => {
     await chown(dir.file('secret'), uid, -1);
     using _user = vi.spyOn(process as { getuid(): number }, 'getuid').mockReturnValue(uid);
     await expect(readSecretFile(dir.file('secret'))).rejects.toThrow('chmod 600');
+  });
+});
+
+describe('readTextFile', () => {
+  async function saveAndRead(content: Buffer, maxBytes?: number): Promise<string> {
+    await using dir = await tempDir();
+    await writeFile(dir.file('list'), content);
+    return readTextFile(dir.file('list'), maxBytes);
+  }
+
+  it('reads UTF-8 of any length up to the limit, without its mark', async () => {
+    const text = 'é'.repeat(100_000);
+    expect(await saveAndRead(Buffer.from(`\uFEFF${text}`), 200_003)).toBe(text);
+  });
+
+  it.each([
+    ['UTF-16', Buffer.from('\uFEFFone\r\n', 'utf16le')],
+    ['appended UTF-16', Buffer.concat([Buffer.from('one\n'), Buffer.from('two\r\n', 'utf16le')])],
+    ['Latin-1', Buffer.from('café', 'latin1')],
+  ])('refuses %s, and says how to save it', async (_, content) => {
+    await expect(saveAndRead(content)).rejects.toThrow("list isn't UTF-8 text. Save it as UTF-8");
+  });
+
+  it('refuses a file over the limit', async () => {
+    await expect(saveAndRead(Buffer.from('12345'), 4)).rejects.toThrow('is larger than 4 bytes');
+  });
+
+  it.skipIf(isWindows)('stops reading a stream that never ends', () => {
+    expect(() => readTextFile('/dev/zero')).toThrow('is larger than 1048576 bytes');
   });
 });
