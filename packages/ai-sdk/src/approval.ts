@@ -12,6 +12,8 @@ import {
   type ToolSet,
 } from 'ai';
 
+import { isToolCaller } from './tool-callers.js';
+
 /** A tool call that the model has made, with its validated input. */
 export interface RequestedCall<Name extends string = string, Input = unknown> {
   readonly toolCallId: string;
@@ -64,7 +66,7 @@ export interface ApprovalRequest {
 /** A question for a person, or `true` for the default one. */
 export type Question = true | string | ToolQuestion;
 
-type Status = Extract<ToolApprovalStatus, object>;
+export type Status = Extract<ToolApprovalStatus, object>;
 type Verdict = Status | { readonly type: 'ask'; readonly question: Question };
 
 const STATUSES: readonly unknown[] = ['not-applicable', 'approved', 'denied', 'user-approval'];
@@ -140,7 +142,8 @@ export function mayHoldBack(
   call: RequestedCall | undefined,
   tools: ToolSet | undefined,
 ): boolean {
-  if (call === undefined) return true;
+  // A calling tool's own calls are only checked if our `toolApproval` has seen it.
+  if (call === undefined || isToolCaller(own(tools, call.toolName))) return true;
   const name = call.toolName;
   if (typeof ask === 'function' || typeof toolApproval === 'function') return true;
   const isAsked = typeof ask === 'boolean' ? ask : ask.includes(name);

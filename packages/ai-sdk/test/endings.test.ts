@@ -5,6 +5,7 @@ import { observe } from '../src/index.js';
 import { call, FUNCTIONS, mockModel, openSession, refunding, text } from './support.js';
 
 const thought = { type: 'reasoning', text: 'Hmm' } as const;
+const half = text('Green tea is');
 const refund = call('refund', { order: 7 });
 const halfCall = call('refund', {}, { toolCallId: 'half', input: '{"order": 7' });
 
@@ -14,6 +15,12 @@ const FAILING: Cases = {
   'reasoning uses up the limit': [{ content: [thought, text('\n')], reason: 'length' }],
   'a filter withholds the answer': [{ content: [], reason: 'content-filter' }],
   'the response breaks off in mid-thought': [{ content: [thought], reason: 'other' }],
+  'the provider reports an interruption': [{ content: [thought], reason: 'interrupted' }],
+  'the response breaks off in mid-sentence': [{ content: [half], reason: 'interrupted' }],
+  'a stream ends without a reason': [{ content: [half], reason: 'other' }],
+  'a filter cuts the answer short': [{ content: [half], reason: 'content-filter' }],
+  "the provider's reason is unknown": [{ content: [half], reason: 'other', raw: 'overloaded' }],
+  "the SDK's reason is newer than we are": [{ content: [half], reason: 'paused' as never }],
   'the limit keeps a call from running': [{ content: [refund, halfCall], reason: 'length' }],
   'its text led up to a call that was cut off': [
     { content: [text('One moment'), refund], reason: 'length' },
@@ -24,7 +31,10 @@ const FAILING: Cases = {
   ],
 };
 const FINISHING: Cases = {
-  'the limit leaves half an answer': [{ content: [text('Green tea is')], reason: 'length' }],
+  'the limit leaves half an answer': [{ content: [half], reason: 'length' }],
+  'the provider has its own word for stop': [
+    { content: [text('Hi')], reason: 'other', raw: 'eos' },
+  ],
   'the model has nothing to add': [[refund], []],
   'stopWhen ends it after a call': Array.from({ length: 6 }, () => [refund]),
 };

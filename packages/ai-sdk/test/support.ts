@@ -58,6 +58,7 @@ function toStreamParts(part: Part): StreamPart[] {
 interface Ending {
   readonly content: Part[];
   readonly reason: Generated['finishReason']['unified'];
+  readonly raw?: string;
 }
 
 /** A model that gives the response whose index is the number of its own earlier messages. */
@@ -65,10 +66,10 @@ export function mockModel(...responses: (Part[] | Ending | Error)[]): MockLangua
   const respond = ({ prompt }: { prompt: readonly { role: string }[] }) => {
     const response = responses[prompt.filter(({ role }) => role === 'assistant').length] ?? [];
     if (response instanceof Error) throw response;
-    const { content, reason } = Array.isArray(response) ? { content: response } : response;
+    const { content, reason, raw } = Array.isArray(response) ? { content: response } : response;
     const unified =
       reason ?? (content.some(({ type }) => type === 'tool-call') ? 'tool-calls' : 'stop');
-    return { content, usage, finishReason: { unified, raw: undefined } } as const;
+    return { content, usage, finishReason: { unified, raw } } as const;
   };
   return new MockLanguageModelV4({
     modelId: 'claude-sonnet-4-5',

@@ -120,6 +120,7 @@ it.each<[string, JsonObject, Partial<Span>]>([
   ['Interrupt', {}, { error: '', ...thrown('asyncio.exceptions.CancelledError') }],
   ['Interrupt', {}, { error: 'AbortError: This operation was aborted' }],
   ['StopFailure', { 'ai.response.finishReason': 'error' }, {}],
+  ['StopFailure', { 'ai.response.finishReason': 'interrupted' }, {}],
   ['StopFailure', { 'error.type': 'OrderCancelledError' }, { error: 'cancelled' }],
   ['StopFailure', { 'error.type': 'TimeoutError' }, { error: '', ...thrown('CancelledError') }],
   ['Stop', {}, thrown('CancelledError')],

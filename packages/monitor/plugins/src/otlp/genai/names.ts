@@ -167,6 +167,7 @@ export const ENDINGS: ReadonlyMap<string, Ending> = new Map([
   ['tool-calls', 'calls'],
   ['tool_use', 'calls'],
   ['error', 'failed'],
+  ['interrupted', 'failed'],
   ['cancelled', 'cancelled'],
   ['canceled', 'cancelled'],
 ]);
