@@ -26,7 +26,6 @@ export const aep = createServer({
       name: prefixOf(user.id),
       scopes: ['observe', 'control'],
       sessions: user.isManager ? 'all' : [prefixOf(user.id)],
-      expires: new Date(Date.now() + 10 * 60_000), // then the login is checked again
     };
   },
 });

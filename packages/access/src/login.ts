@@ -2,6 +2,7 @@ import type { IncomingMessage } from 'node:http';
 
 import type { RequestInfo } from '@aepkit/binding';
 import { reportFailure } from '@aepkit/binding/internal';
+import { CAPTURES } from '@aepkit/envelope';
 import {
   backgroundTimers,
   BoundedMap,
@@ -19,8 +20,9 @@ import {
   type ResolvedAccess,
 } from './access-options.js';
 import { AccessConfigError, AccessError } from './errors.js';
-import { isReservedName, type Principal, type Scope } from './principal.js';
-import { checkHostAndOrigin, findAllowedOrigin, headerOf, isHttps } from './request-rules.js';
+import { copyLoginArguments, type LoginArguments, toLoginArguments } from './login-request.js';
+import { hasRightsOf, isReservedName, type Principal, type Scope } from './principal.js';
+import { checkHostAndOrigin, findAllowedOrigin } from './request-rules.js';
 import { isUserName, toPrincipal, type User } from './user.js';
 
 type MaybeUser = User | null | undefined | false;
@@ -30,9 +32,13 @@ type MaybeUser = User | null | undefined | false;
  * page on another origin. Return the user, or nothing to refuse the caller with a 401. If it
  * throws, takes over 10 seconds or returns something invalid, the caller gets a 503 and retries.
  *
+ * Unless it returns `expires`, it's called again every minute while a connection is open, and the
+ * connection ends if the user is gone or has lost a right. If those calls keep failing, it ends
+ * after five to ten minutes.
+ *
  * @param request the URL and all headers, without the body
  * @param incoming Node's own request, for libraries such as express-session. It's undefined on
- * other runtimes
+ * other runtimes. Later calls get a copy, without what middleware has added
  */
 export type Login = (
   request: Request,
@@ -64,6 +70,20 @@ const OPTIONS: OptionNames<LoginAccessOptions> = {
 const TIMEOUT_MS = 10_000;
 const REPORT_INTERVAL_MS = 1000;
 const MAX_LOGOUTS = 10_000;
+/** These are ranges, since chance spreads out the connections that opened together. */
+const RECHECK_MS = { least: 50_000, most: 60_000 };
+const MAX_FAILURES = { least: 5, most: 10 };
+
+/** A caller that `login` has admitted. */
+interface Admission {
+  /** The last logout before its login began. */
+  readonly beganAfter: number;
+  readonly args: LoginArguments;
+  /** By `performance.now`. */
+  recheckAt: number;
+  /** How often in a row `login` may still fail. At zero, the login has ended. */
+  failuresLeft: number;
+}
 
 /**
  * Lets your own login decide who gets in, in place of an `Access` with tokens. It serves any host
@@ -92,8 +112,7 @@ export class LoginAccess {
       this.#forgottenLogout = logout;
     },
   });
-  /** The last logout before each caller's login began. */
-  readonly #beganAfter = new WeakMap<Principal, number>();
+  readonly #admissions = new WeakMap<Principal, Admission>();
 
   constructor({ login, onError, ...options }: LoginAccessOptions) {
     const invalid = (message: string) => new AccessConfigError('invalid-option', message);
@@ -124,14 +143,21 @@ export class LoginAccess {
   async authenticate(request: RequestInfo, options: AdmitOptions = {}): Promise<Principal> {
     this.checkOrigin(request);
     const beganAfter = this.#lastLogout;
-    const principal = await this.#logIn(request, options);
+    const args = this.#readArguments(request, options);
+    const principal = await this.#logIn(args);
     if (principal === undefined || hasExpired(principal)) {
       throw new AccessError('not-logged-in', 'you are not logged in, or your login has expired');
     }
     if (isReservedName(principal.name)) {
       throw new AccessError('reserved-name', "this user's name is reserved", principal.name);
     }
-    this.#beganAfter.set(principal, beganAfter);
+    const hasExpiry = principal.loginExpiresAt !== Infinity;
+    this.#admissions.set(principal, {
+      beganAfter,
+      args,
+      recheckAt: hasExpiry ? Infinity : performance.now() + pickBetween(RECHECK_MS),
+      failuresLeft: pickBetween(MAX_FAILURES),
+    });
     // The answer may predate a logout. Only asking again can tell whether it still holds.
     if (this.isRevoked(principal)) throw loginFailed();
     return principal;
@@ -154,12 +180,18 @@ export class LoginAccess {
     this.#logouts.set(String(name), this.#lastLogout);
   }
 
-  /** Returns whether a caller's login has expired or was logged out. Pass this to a hub. */
+  /**
+   * Returns whether a caller's login has ended. When it's time to ask `login` again, this starts
+   * that in the background. Pass it to a hub, and call `Hub.closeRevoked` every second or so.
+   */
   isRevoked(principal: Principal): boolean {
-    const beganAfter = this.#beganAfter.get(principal);
-    if (beganAfter === undefined) return false;
+    const admission = this.#admissions.get(principal);
+    if (admission === undefined) return false;
     const logout = this.#logouts.get(principal.name) ?? this.#forgottenLogout;
-    return logout > beganAfter || hasExpired(principal);
+    const hasEnded = logout > admission.beganAfter || admission.failuresLeft <= 0;
+    if (hasEnded || hasExpired(principal)) return true;
+    if (performance.now() >= admission.recheckAt) void this.#recheck(principal, admission);
+    return false;
   }
 
   /** @throws {@link AccessError} if the request comes from somewhere that isn't allowed */
@@ -177,11 +209,28 @@ export class LoginAccess {
     return findAllowedOrigin(request, this.#settings);
   }
 
-  async #logIn(info: RequestInfo, options: AdmitOptions): Promise<Principal | undefined> {
-    const incoming = info.incoming as IncomingMessage | undefined;
-    const ask = async () => ({
-      user: await this.#login(toRequest(info, options), incoming),
-    });
+  async #recheck(granted: Principal, admission: Admission): Promise<void> {
+    admission.recheckAt = performance.now() + pickBetween(RECHECK_MS);
+    try {
+      const current = await this.#logIn(copyLoginArguments(admission.args));
+      admission.failuresLeft = confirms(current, granted) ? pickBetween(MAX_FAILURES) : 0;
+    } catch {
+      // Nobody could reconnect during an outage, so the connection stays for now.
+      admission.failuresLeft -= 1;
+    }
+  }
+
+  #readArguments(info: RequestInfo, options: AdmitOptions): LoginArguments {
+    try {
+      return toLoginArguments(info, options);
+    } catch (error) {
+      this.#report(error);
+      throw loginFailed();
+    }
+  }
+
+  async #logIn(args: LoginArguments): Promise<Principal | undefined> {
+    const ask = async () => ({ user: await this.#login(...args) });
     try {
       const answer = await within(backgroundTimers, TIMEOUT_MS, ask());
       if (answer === undefined) throw new Error(`login took more than ${TIMEOUT_MS} ms`);
@@ -208,32 +257,12 @@ function hasExpired({ loginExpiresAt = Infinity }: Principal): boolean {
   return Date.now() >= loginExpiresAt;
 }
 
-/** Builds the same bodiless request for every binding and runtime. */
-function toRequest(info: RequestInfo, { queryToken }: AdmitOptions): Request {
-  const { url: target, method, headers } = info.request ?? readNodeRequest(info);
-  const origin = `${isHttps(info) ? 'https' : 'http'}://${headerOf(info, 'host') ?? ''}`;
-  const { pathname, search } = new URL(target, origin);
-  const url = new URL(origin + pathname + search);
-  // Only streams and sockets may have a token in the URL (AEP-0003 §8.1).
-  if (queryToken !== true && url.searchParams.has('access_token')) {
-    url.searchParams.delete('access_token');
-  }
-  return new Request(url, { method, headers });
+function confirms(current: Principal | undefined, granted: Principal): boolean {
+  if (current?.name !== granted.name || hasExpired(current)) return false;
+  const rank = ({ ceiling = 'full' }: Principal): number => CAPTURES.indexOf(ceiling);
+  return hasRightsOf(current, granted) && rank(current) >= rank(granted);
 }
 
-function readNodeRequest(info: RequestInfo): Pick<Request, 'url' | 'method' | 'headers'> {
-  const {
-    method = 'GET',
-    url = '/',
-    // Express strips the path that a handler is mounted at from `url`.
-    originalUrl = url,
-    // A transport that isn't HTTP, such as MQTT, has only its token.
-    headers: fields = { authorization: headerOf(info, 'authorization') },
-  } = (info.incoming ?? {}) as Partial<IncomingMessage & { originalUrl: string }>;
-  const headers = new Headers();
-  for (const [name, value] of Object.entries({ ...fields, host: headerOf(info, 'host') })) {
-    // `Headers` rejects the pseudo-headers of HTTP/2.
-    if (value !== undefined && !name.startsWith(':')) headers.set(name, String(value));
-  }
-  return { url: originalUrl, method, headers };
+function pickBetween({ least, most }: typeof RECHECK_MS): number {
+  return least + Math.random() * (most - least);
 }

@@ -29,7 +29,7 @@ export interface User {
   readonly ceiling?: Capture | undefined;
   /**
    * When the user's streams and sockets end, so that their clients have to log in again.
-   * @defaultValue never
+   * @defaultValue when `login`, which is then asked every minute, no longer admits them
    */
   readonly expires?: Date | undefined;
 }

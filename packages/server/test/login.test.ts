@@ -158,6 +158,26 @@ it.each([
   await expect(nextSeq()).rejects.toMatchObject({ code: 'unauthorized' });
 });
 
+it.each([
+  ['a socket', connect],
+  ['a stream', connectHttp],
+])('%s of a removed user ends without a logout', async (_, open) => {
+  vi.useFakeTimers({ toFake: ['performance'] });
+  onTestFinished(() => void vi.useRealTimers());
+  const { aep, url, login, post } = await start();
+  await using client = open(url, { headers: { cookie: 'kim' } });
+  const events = client.subscribe({ from: 'all' })[Symbol.asyncIterator]();
+  await post(0);
+  await events.next();
+
+  login.mockReturnValue(undefined);
+  vi.advanceTimersByTime(60_000);
+  aep.hub.closeRevoked();
+  await new Promise(setImmediate);
+  aep.hub.closeRevoked();
+  await expect(events.next()).rejects.toMatchObject({ code: 'unauthorized' });
+});
+
 it('a login that expires ends its stream, and what it still tries is retried', async () => {
   const now = Date.now();
   const clock = vi.spyOn(Date, 'now').mockReturnValue(now);
