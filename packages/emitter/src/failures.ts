@@ -1,6 +1,7 @@
 // What an Event says about the program's errors. An app's users must not read them: a message can
 // hold a query, a host or a password, and even a name tells them which libraries to attack.
 import type { ErrorInfo } from '@aepkit/taxonomy';
+import { DESCRIBED, HIDDEN_MESSAGE } from '@aepkit/taxonomy/internal';
 import {
   defined,
   ignoreErrors,
@@ -18,9 +19,17 @@ import type { DescribeError } from './run-types.js';
 export const describeNothing: DescribeError = () => undefined;
 
 const MAX_WARNING_LENGTH = 2000;
-const HIDDEN = 'An error occurred.';
 /** These only say that something was stopped or took too long. */
 const KEPT_NAMES: readonly string[] = ['AbortError', 'TimeoutError'];
+
+/** What an Event says about an error. */
+export interface Failure {
+  readonly error: ErrorInfo;
+  readonly extensions?: typeof FOR_USERS | undefined;
+}
+
+/** Lets a server with `login` show an Event's error to its users. */
+export const FOR_USERS: Readonly<Record<string, true>> = { [DESCRIBED]: true };
 
 /** Anything can be thrown, including values that throw again when they're read. */
 export function toErrorInfo(error: unknown): ErrorInfo {
@@ -39,15 +48,16 @@ export function toErrorInfo(error: unknown): ErrorInfo {
 export function maskError(
   error: unknown,
   describe: DescribeError,
-): { readonly info: ErrorInfo; readonly isHidden: boolean } {
+): Failure & { readonly isHidden: boolean } {
   const { type = '', message = '' } = toErrorInfo(error);
   const description = notify(describe, error);
   const isDescribed = typeof description === 'string';
   return {
-    info: {
+    error: {
       type: KEPT_NAMES.includes(type) ? type : 'Error',
-      message: isDescribed ? description.slice(0, MAX_TEXT_LENGTH) : HIDDEN,
+      message: isDescribed ? description.slice(0, MAX_TEXT_LENGTH) : HIDDEN_MESSAGE,
     },
+    extensions: isDescribed ? FOR_USERS : undefined,
     isHidden: !isDescribed || message === '' || !description.includes(message),
   };
 }

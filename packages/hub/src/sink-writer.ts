@@ -10,6 +10,7 @@ import type { ConnectOptions } from './contracts.js';
 import { joinBatches, sourcePositionOf } from './delivery.js';
 import type { Exhausted } from './event-log.js';
 import type { LiveSubscription, QueuedBatch } from './fanout.js';
+import { hideErrors, hidesErrorsFrom } from './hidden-errors.js';
 import type { Counters, HubState } from './hub-state.js';
 import { type GapCondition, PendingGapMarkers } from './pending-gap-markers.js';
 import { DeliveredPositions, MAX_DELIVERED_POSITIONS } from './positions.js';
@@ -29,6 +30,7 @@ export class SinkWriter {
   /** Created for the first marker that has to wait. */
   #gaps: PendingGapMarkers | undefined;
   readonly sink: Sink;
+  readonly #hidesErrors: boolean;
   readonly #counters: Counters;
   readonly #delivered: DeliveredPositions | undefined;
   readonly #owner: Owner;
@@ -37,6 +39,7 @@ export class SinkWriter {
 
   constructor({ sink, principal, positions = true }: ConnectOptions, hub: HubState, owner: Owner) {
     this.sink = sink;
+    this.#hidesErrors = hidesErrorsFrom(principal);
     this.#counters = hub.counters;
     this.#delivered = positions ? new DeliveredPositions(MAX_DELIVERED_POSITIONS) : undefined;
     this.#owner = owner;
@@ -133,7 +136,7 @@ export class SinkWriter {
     if (this.isClosed) return;
     this.hasWritten = true;
     try {
-      const hasRoom = this.sink.write(batch);
+      const hasRoom = this.sink.write(this.#hidesErrors ? hideErrors(batch) : batch);
       if (!hasRoom && this.#state === 'open') this.#state = 'full';
     } catch (error) {
       this.#owner.end('internal-error', error);
