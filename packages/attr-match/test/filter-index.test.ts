@@ -141,6 +141,34 @@ describe('FilterIndex', () => {
     expect(index.match(event({ subject: 'subject-7' }))).toEqual([7]);
   });
 
+  it('FilterIndex tests few of many filters that share all of their values', () => {
+    const grid = Array.from({ length: 1000 }, (_, i) => ({
+      acmea: [i % 10, 10],
+      acmeb: Math.floor(i / 10) % 10,
+      acmec: Math.floor(i / 100),
+    }));
+    const { index, entries } = indexOf(grid);
+    let reads = 0;
+    const given = new Proxy(event({ acmea: 3, acmeb: 2, acmec: 1 }), {
+      get(target, name): unknown {
+        reads += 1;
+        return Reflect.get(target, name);
+      },
+    });
+    expect(index.match(given)).toEqual([123]);
+    expect(reads).toBeLessThan(60);
+    expect(index.match(event({ acmea: 10, acmeb: 9, acmec: 9 }))).toHaveLength(10);
+    for (const entry of entries) index.delete(entry);
+    expect(index.stats()).toEqual(EMPTY);
+  });
+
+  it("FilterIndex doesn't multiply long lists", () => {
+    const list = Array.from({ length: 50 }, (_, i) => i);
+    const { index } = indexOf(Array.from({ length: 30 }, () => ({ acmea: list, acmeb: list })));
+    expect(index.stats().buckets).toBeLessThanOrEqual(100);
+    expect(index.match(event({ acmea: 1, acmeb: 2 }))).toHaveLength(30);
+  });
+
   it('FilterIndex finds filters for extension attributes with many names, and on Events with many members', () => {
     const names = Array.from({ length: 50 }, (_, i) => `acme${i}`);
     const { index } = indexOf(names.map((name) => ({ [name]: 1 })));
