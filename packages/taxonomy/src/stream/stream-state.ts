@@ -1,5 +1,4 @@
-import { type AepEvent, digest, type JsonObject, type SeqPosition } from '@aepkit/envelope';
-import { CORE_ATTRIBUTES } from '@aepkit/envelope/internal';
+import { type AepEvent, digest, type SeqPosition } from '@aepkit/envelope';
 import { BoundedMap, resolveLimits } from '@aepkit/utils';
 
 import type { FormField } from '../form.js';
@@ -69,7 +68,7 @@ export interface RuleContext {
 
 /** An Event that later ones may refer to. */
 interface KnownEvent {
-  readonly fingerprint: number;
+  readonly fingerprint: bigint;
   /** Shortened if it is long. */
   readonly type: string;
   readonly nameKey: string | undefined;
@@ -175,12 +174,7 @@ export function findOrCreateSession(
 }
 
 const MAX_KEY_CHARS = 256;
-const FINGERPRINT_HEX_DIGITS = 13;
 const MAX_QUOTED_CHARS = 64;
-/** Attributes that are the same on every path that an Event takes. */
-const STABLE_ATTRIBUTES: ReadonlySet<string> = new Set(
-  CORE_ATTRIBUTES.filter((name) => name !== 'capture' && name !== 'data'),
-);
 
 /**
  * Joins strings into an unambiguous, length-prefixed key. Long keys are hashed, so that limiting
@@ -200,22 +194,4 @@ export function shorten(name: string, maxLength: number = MAX_KEY_CHARS): string
 /** Truncates and quotes an untrusted name for a message. */
 export function quote(name: string): string {
   return JSON.stringify(shorten(name, MAX_QUOTED_CHARS));
-}
-
-/**
- * Hashes an Event as a JSON value, ignoring member order (AEP-0001 §7.4).
- *
- * The result is the digest's first 52 bits as a number, which takes a fifth of the memory of a
- * string. It's only compared for the same `(source, id)`, so the chance of a miss is 2^-52.
- */
-export function computeFingerprint(event: AepEvent, { merged }: Required<StreamOptions>): number {
-  const members = Object.entries(event).filter(
-    ([name, value]) => value !== undefined && (!merged || STABLE_ATTRIBUTES.has(name)),
-  );
-  // A bigint has no digest, so it becomes a list. That is unambiguous, because extension attributes
-  // are never lists.
-  const comparable = Object.fromEntries(
-    members.map(([name, value]) => [name, typeof value === 'bigint' ? [String(value)] : value]),
-  ) as JsonObject;
-  return Number.parseInt(digest(comparable).slice(0, FINGERPRINT_HEX_DIGITS), 16);
 }

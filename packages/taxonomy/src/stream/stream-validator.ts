@@ -4,9 +4,9 @@ import { defined } from '@aepkit/utils';
 import { typeEntry } from '../registry.js';
 import { checkAttention, checkAttentionLinks, openRequestIssues } from './check-attention.js';
 import { checkAck, checkOrder, checkSessionEnd, checkUnits } from './check-session.js';
+import { computeFingerprint } from './fingerprint.js';
 import type { StreamIssue } from './stream-issue.js';
 import {
-  computeFingerprint,
   createStreamState,
   findOrCreateSession,
   type Report,
@@ -72,7 +72,7 @@ export class StreamValidator {
       issues.push(defined({ code, severity, message, source, eventId: id, path }));
 
     const key = toMapKey(source, id);
-    const fingerprint = computeFingerprint(event, state.options);
+    const fingerprint = computeFingerprint(event, state.options.merged);
     const firstCopy = state.events.touch(key);
     if (firstCopy !== undefined) {
       if (firstCopy.fingerprint !== fingerprint) {
