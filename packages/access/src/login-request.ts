@@ -14,6 +14,7 @@ const OWN_MEMBERS = [
   'url',
   'originalUrl',
   'headers',
+  'headersDistinct',
   'rawHeaders',
   'httpVersion',
   'httpVersionMajor',

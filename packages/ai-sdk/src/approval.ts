@@ -12,8 +12,6 @@ import {
   type ToolSet,
 } from 'ai';
 
-import { isToolCaller } from './tool-callers.js';
-
 /** A tool call that the model has made, with its validated input. */
 export interface RequestedCall<Name extends string = string, Input = unknown> {
   readonly toolCallId: string;
@@ -136,14 +134,24 @@ function toStatus(result: ToolApprovalStatus = 'not-applicable'): Status {
   throw new TypeError(`a rule in toolApproval must give one of: ${STATUSES.join(', ')}`);
 }
 
+/** How the SDK hands other tools to a tool, such as code mode's. */
+export interface LocalCaller {
+  bind: (tools: ToolSet) => Tool;
+}
+
+export function findLocalCaller(tool: unknown): LocalCaller | undefined {
+  const caller: unknown = own(tool, 'experimental_toolCaller');
+  return own(caller, 'type') === 'local' ? (caller as LocalCaller) : undefined;
+}
+
 /** Whether a call could need approval or be denied, judging only by its tool. */
 export function mayHoldBack(
   { ask = false, toolApproval }: ApprovalOptions,
-  call: RequestedCall | undefined,
+  call: Pick<RequestedCall, 'toolName'> | undefined,
   tools: ToolSet | undefined,
 ): boolean {
   // A calling tool's own calls are only checked if our `toolApproval` has seen it.
-  if (call === undefined || isToolCaller(own(tools, call.toolName))) return true;
+  if (call === undefined || findLocalCaller(own(tools, call.toolName)) !== undefined) return true;
   const name = call.toolName;
   if (typeof ask === 'function' || typeof toolApproval === 'function') return true;
   const isAsked = typeof ask === 'boolean' ? ask : ask.includes(name);

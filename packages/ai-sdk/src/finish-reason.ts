@@ -25,7 +25,7 @@ export function findFailure(step: StepResult<ToolSet>, isStructured: boolean): s
     case 'interrupted':
       return BROKE_OFF;
     case 'other':
-      if (rawFinishReason === undefined) return BROKE_OFF;
+      if (typeof rawFinishReason !== 'string') return BROKE_OFF;
       return RAW_STOPS.includes(rawFinishReason.toLowerCase())
         ? undefined
         : describeUnknown(rawFinishReason);

@@ -13,8 +13,11 @@ function coding(abortSignal?: AbortSignal) {
       inputSchema: z.object({}),
       async execute(_, options) {
         const given = { ...options, ...(abortSignal && { abortSignal }) };
-        const run = (name: string) =>
-          tools[name]!.execute!({ order: 7 } as never, { ...given, toolCallId: name });
+        function run(name: string): unknown {
+          const { needsApproval, execute } = tools[name] as Tool;
+          if (needsApproval === true) throw new Error('it requires approval');
+          return execute!({ order: 7 }, { ...given, toolCallId: name });
+        }
         return [await run('lookUp'), await run('refund')];
       },
     }) as Tool;
@@ -31,7 +34,7 @@ function coding(abortSignal?: AbortSignal) {
   };
   const model = mockModel([call('code')], [text('Done')]);
   const experimental_toolCallers = { lookUp: ['code'], refund: ['code'] };
-  return { refund, model, settings: { model, tools, experimental_toolCallers } };
+  return { refund, model, bind, settings: { model, tools, experimental_toolCallers } };
 }
 
 describe.each(Object.entries(ENTRIES))('code mode in %s', (_, generate) => {
@@ -53,6 +56,26 @@ describe.each(Object.entries(ENTRIES))('code mode in %s', (_, generate) => {
     expect((await events('attention.requested')).map(({ subject }) => subject)).toEqual(['refund']);
     const completed = await events('tool.completed');
     expect(completed.map(({ subject }) => subject)).toEqual(['lookUp', 'refund', 'code']);
+  });
+
+  it('asks about a tool that the app has given to the sandbox itself', async () => {
+    const { session, answer } = await openSession();
+    const { refund, model, settings, bind } = coding();
+    const tools = { ...settings.tools, code: bind(settings.tools) };
+    const result = generate({ model, tools, ...observe({ session, ask: ['refund'] }) });
+    await answer({ option: 'deny' });
+    await result;
+    expect(refund).not.toHaveBeenCalled();
+  });
+
+  it('asks about a tool with needsApproval, which the sandbox would refuse', async () => {
+    const { session, answer } = await openSession();
+    const { refund, settings } = coding();
+    settings.tools.refund.needsApproval = true;
+    const result = generate({ ...settings, ...observe({ session, ask: [] }) });
+    await answer({ option: 'allow' });
+    await result;
+    expect(refund).toHaveBeenCalledOnce();
   });
 
   it("tells the model of a person's denial", async () => {

@@ -269,9 +269,24 @@ it('an abort of a stream withdraws its question', async () => {
   expect(session.openRequests).toEqual([]);
 });
 
-it('an error in the middle of a stream fails the turn', async () => {
+it.each([
+  ['ends there', []],
+  [
+    'goes on',
+    [
+      {
+        type: 'finish',
+        finishReason: { unified: 'stop' },
+        usage: { inputTokens: {}, outputTokens: {} },
+      },
+    ],
+  ],
+])('an error fails the turn if its stream %s', async (_, rest) => {
   const { session, events } = await openSession();
-  const stream = ReadableStream.from([{ type: 'error', error: new Error('overloaded') } as const]);
+  const stream = ReadableStream.from([
+    { type: 'error', error: new Error('overloaded') },
+    ...rest,
+  ] as never[]);
   const model = new MockLanguageModelV4({ doStream: { stream } });
   const onError = () => undefined;
   await streamText({ model, prompt: 'Go', onError, ...observe({ session }) }).consumeStream();

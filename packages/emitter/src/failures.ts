@@ -1,7 +1,7 @@
 // What an Event says about the program's errors. An app's users must not read them: a message can
 // hold a query, a host or a password, and even a name tells them which libraries to attack.
 import type { ErrorInfo } from '@aepkit/taxonomy';
-import { DESCRIBED, HIDDEN_MESSAGE } from '@aepkit/taxonomy/internal';
+import { DESCRIBED, HIDDEN_MESSAGE, hideErrorName } from '@aepkit/taxonomy/internal';
 import {
   defined,
   ignoreErrors,
@@ -19,8 +19,6 @@ import type { DescribeError } from './run-types.js';
 export const describeNothing: DescribeError = () => undefined;
 
 const MAX_WARNING_LENGTH = 2000;
-/** These only say that something was stopped or took too long. */
-const KEPT_NAMES: readonly string[] = ['AbortError', 'TimeoutError'];
 
 /** What an Event says about an error. */
 export interface Failure {
@@ -49,12 +47,12 @@ export function maskError(
   error: unknown,
   describe: DescribeError,
 ): Failure & { readonly isHidden: boolean } {
-  const { type = '', message = '' } = toErrorInfo(error);
+  const { type, message = '' } = toErrorInfo(error);
   const description = notify(describe, error);
   const isDescribed = typeof description === 'string';
   return {
     error: {
-      type: KEPT_NAMES.includes(type) ? type : 'Error',
+      type: hideErrorName(type),
       message: isDescribed ? description.slice(0, MAX_TEXT_LENGTH) : HIDDEN_MESSAGE,
     },
     extensions: isDescribed ? FOR_USERS : undefined,

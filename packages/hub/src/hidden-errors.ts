@@ -5,7 +5,7 @@ import { isUser } from '@aepkit/access/internal/principal';
 import type { DeliveryBatch } from '@aepkit/binding';
 import type { WireEvent } from '@aepkit/envelope';
 import { headOf, parseStored } from '@aepkit/envelope/internal';
-import { DESCRIBED, HIDDEN_MESSAGE } from '@aepkit/taxonomy/internal';
+import { DESCRIBED, HIDDEN_MESSAGE, hideErrorName } from '@aepkit/taxonomy/internal';
 import { JsonEditor, own } from '@aepkit/utils';
 
 import { SharedBatch, SharedDelivery } from './delivery.js';
@@ -24,9 +24,10 @@ export function hideErrors(batch: DeliveryBatch): DeliveryBatch {
   );
 }
 
-/** Keeps an error's `type`, replaces its message, and drops the rest, such as a stack. */
+/** Replaces an error's name and message, and drops the rest, such as a stack. */
 export function hideError(wire: WireEvent): WireEvent {
   if (!hasError(wire)) return wire;
+  const type = own(own(wire.event.data, 'error'), 'type');
   const editor = new JsonEditor(wire.json);
   const editMember = (member: string, edit: () => boolean): boolean => {
     editor.filter('{', (name) => name !== member || edit());
@@ -36,6 +37,7 @@ export function hideError(wire: WireEvent): WireEvent {
     if (editor.peek() !== '{') return false;
     editor.filter('{', (name) => {
       if (name === 'message') editor.replace(JSON.stringify(HIDDEN_MESSAGE));
+      if (name === 'type') editor.replace(JSON.stringify(hideErrorName(type)));
       return name === 'message' || name === 'type';
     });
     return true;

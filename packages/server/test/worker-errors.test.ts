@@ -66,11 +66,14 @@ it.each([
   await fail();
   const replayed = [await follow('kim', open), await follow('operator', open)];
 
-  const thrown = (message: string) =>
-    Array.from({ length: 2 }, () => ({ type: 'RangeError', message }));
+  const thrown = (type: string, message: string) =>
+    Array.from({ length: 2 }, () => ({ type, message }));
   for (const [user, operator] of [live, replayed]) {
-    expect(await user!()).toEqual([...thrown(HIDDEN), { message: HIDDEN }]);
-    expect(await operator!()).toEqual([...thrown(QUERY), { message: QUERY, stack: QUERY }]);
+    expect(await user!()).toEqual([...thrown('Error', HIDDEN), { message: HIDDEN }]);
+    expect(await operator!()).toEqual([
+      ...thrown('RangeError', QUERY),
+      { message: QUERY, stack: QUERY },
+    ]);
   }
 });
 

@@ -1,4 +1,4 @@
-export { DESCRIBED, HIDDEN_MESSAGE } from './described.js';
+export { DESCRIBED, HIDDEN_MESSAGE, hideErrorName } from './described.js';
 export { mayHaveSecret } from './digests.js';
 export { type FormField, parseChoices, parseForm } from './form.js';
 export { gateTrusted } from './gate.js';

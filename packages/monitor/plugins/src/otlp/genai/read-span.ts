@@ -121,7 +121,8 @@ function findRole({ name, attributes }: Span): Role | undefined {
 
 function readEnding(span: Span, role: Role): Ending | undefined {
   if (CANCELLATIONS.has(findErrorType(span) ?? '')) return 'cancelled';
-  const ending = ENDINGS.get(findFinishReason(span) ?? '');
+  const reason = findFinishReason(span);
+  const ending = reason === undefined ? undefined : (ENDINGS.get(reason) ?? 'failed');
   // An agent that times out can still repeat its last request's finish reason.
   if (span.error !== undefined) {
     return role === 'model' && ending === 'cancelled' ? ending : 'failed';

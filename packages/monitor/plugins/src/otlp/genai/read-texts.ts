@@ -118,14 +118,16 @@ export function findErrorType(span: Span): string | undefined {
   return type?.slice(type.lastIndexOf('.') + 1);
 }
 
-/** Returns the last finish reason, in lower case. */
+/** Returns the last finish reason, in lower case. Python may write one as `FinishReason.STOP`. */
 export function findFinishReason(span: Span): string | undefined {
   const reasons =
     parseEmbedded(findValue(span.attributes, 'finishReason')) ??
     own(findLastMessage(span.attributes), 'finish_reason') ??
     own(findLastEvent(span, 'gen_ai.choice'), 'finish_reason');
   const reason = elementsOf(reasons).at(-1) ?? reasons;
-  return isNonEmptyString(reason) ? reason.toLowerCase() : undefined;
+  return isNonEmptyString(reason)
+    ? reason.slice(reason.lastIndexOf('.') + 1).toLowerCase()
+    : undefined;
 }
 
 function findLastEvent({ events = [] }: Span, name: string): JsonObject | undefined {
