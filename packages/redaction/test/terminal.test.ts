@@ -55,6 +55,10 @@ describe.each<[string, (text: string) => string]>([
   ],
   ['in a prompt', (text) => text.replaceAll('\\', '\\\\').replaceAll('\x1b', '\\e')],
   [
+    'as rsyslog writes them',
+    (text) => text.replace(/[\0-\x1f]/g, (c) => `#${c.charCodeAt(0).toString(8).padStart(3, '0')}`),
+  ],
+  [
     'as cat -v prints them',
     (text) => text.replace(/[\0-\x1f]/g, (c) => `^${String.fromCharCode(c.charCodeAt(0) + 64)}`),
   ],
