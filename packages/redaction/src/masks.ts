@@ -35,12 +35,17 @@ export function maskRedacted(text: string, edits: readonly Edit[]): string {
   return applyEdits(text, masks);
 }
 
+/** Masks what an earlier redaction has replaced. */
+export function maskPlaceholders(text: string): string {
+  return text.includes('[REDACTED:')
+    ? text.replace(REDACTED, ({ length }) => REDACTED_MASK.repeat(length))
+    : text;
+}
+
 /** Feeds any embedded JSON to the reader, and returns the text with JSON and redactions masked. */
 export function maskJson(text: string, reader: JsonReader): string {
   if (!text.includes('{') && !text.includes('[')) return text;
-  const source = text.includes('[REDACTED:')
-    ? text.replace(REDACTED, ({ length }) => REDACTED_MASK.repeat(length))
-    : text;
+  const source = maskPlaceholders(text);
   let masked = '';
   let offset = 0;
   let match = matchAt(JSON_START, text, 0);

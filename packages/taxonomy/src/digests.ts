@@ -2,7 +2,7 @@
 // could brute-force its password. The formula is fixed but digests are optional, so we omit them
 // for content that contains a secret.
 import type { JsonValue } from '@aepkit/envelope';
-import { ignoreErrors } from '@aepkit/utils';
+import { ignoreErrors, isObject, own } from '@aepkit/utils';
 
 import { ELLIPSIS, type Redactor } from './redactor.js';
 
@@ -29,4 +29,19 @@ export function mayHaveSecret(
   if (JSON.stringify(content).length > MAX_CHARS) return true;
   const limited = redactor.limitedTo?.(MAX_CHARS) ?? redactor;
   return ignoreErrors(() => JSON.stringify(limited.value(content)))?.includes(SECRET) ?? true;
+}
+
+/**
+ * Returns the names of the digests to drop from a payload in which secrets were replaced. One only
+ * stays if its content is there, and unchanged.
+ */
+export function findStaleDigests(before: unknown, after: unknown): string[] {
+  return Object.keys(isObject(after) ? after : {}).filter((name) => {
+    if (!name.endsWith('_digest')) return false;
+    const base = name.slice(0, -'_digest'.length);
+    const [original, replaced] = [before, after].map((payload) =>
+      JSON.stringify({ text: own(payload, base), redacted: own(payload, `${base}_redacted`) }),
+    );
+    return original === '{}' || original !== replaced;
+  });
 }

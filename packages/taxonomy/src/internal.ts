@@ -1,5 +1,5 @@
 export { DESCRIBED, HIDDEN_MESSAGE, hideErrorName } from './described.js';
-export { mayHaveSecret } from './digests.js';
+export { findStaleDigests, mayHaveSecret } from './digests.js';
 export { type FormField, parseChoices, parseForm } from './form.js';
 export { gateTrusted } from './gate.js';
 export type { CeilingOptions, Ceilings } from './producer/ceilings.js';
@@ -28,4 +28,11 @@ export {
   unfinishedCall,
   UNITS,
 } from './producer/session-state.js';
-export { needsWholeText, PREVIEW_DIGEST, SHOWN_IN, type ShownIn, shownIn } from './shown-in.js';
+export {
+  isShownWhole,
+  needsWholeText,
+  PREVIEW_DIGEST,
+  SHOWN_IN,
+  type ShownIn,
+  shownIn,
+} from './shown-in.js';

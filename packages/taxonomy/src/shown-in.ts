@@ -28,6 +28,11 @@ export function shownIn(payload: unknown): ShownIn | undefined {
   return location === 'preview' || location === 'nowhere' ? location : 'terminal';
 }
 
+/** Whether a request's payload shows all of it, as far as anyone has said. */
+export function isShownWhole(payload: unknown): boolean {
+  return (shownIn(payload) ?? 'prompt') === 'prompt';
+}
+
 /**
  * Whether choosing an option requires seeing the whole request. A program can name a permission's
  * options however it likes, so this applies to all of them except `deny`.

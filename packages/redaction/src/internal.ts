@@ -1,0 +1,1 @@
+export { createSecretRemover, type SecretRemover } from './secret-remover.js';
