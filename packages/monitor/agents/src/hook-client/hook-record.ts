@@ -17,6 +17,7 @@ import {
   isExpendable,
   MAX_PAUSE_S,
 } from '@aepkit/adapters/kit';
+import { readSecretLines, redactorOptions } from '@aepkit/config/internal/redaction';
 import { SessionSecrets } from '@aepkit/redaction';
 import {
   type DrainOutcome,
@@ -35,7 +36,8 @@ import { describeParent, findAgentProcess, readArguments } from '../process.js';
 import { isCi } from './environment.js';
 import { type HookRequest, postHook } from './hook-post.js';
 import type { HookCall, HookTarget } from './hook-target.js';
-import { captureOptions } from './protocol/capture-options.js';
+import { createRecordFilter } from './listed-secrets.js';
+import { captureOptions, type CaptureSettings } from './protocol/capture-options.js';
 import { ARMED_FILE } from './protocol/pause-point.js';
 import { report } from './report.js';
 import { sendCall } from './send-call.js';
@@ -69,17 +71,18 @@ export async function forwardRecord(
     return;
   }
   const { adapter: definition } = await loadAgent(caller);
+  const { options, filter } = loadCapturing(target);
   // Records have no host, so any name will do. The monitor adds its own to the Events.
-  const adapter = definition.create({ host: 'localhost', ...toAdapterOptions(target), secrets });
+  const adapter = definition.create({ host: 'localhost', ...options, secrets });
   const deadline = Date.now() + target.timeoutMs;
   // Only a monitor on this machine can watch the agent's process.
   const isLocal = target.isOwn || target.folder !== undefined;
   const agentProcess = isLocal ? await findAgentProcess(describeParent()) : undefined;
-  const record = defined({ ...(await readRecord(call, adapter)), process: agentProcess });
+  const record = defined({ ...filter(await readRecord(call, adapter)), process: agentProcess });
 
   // Calls in the spool have to arrive first.
   const { hasBacklog } = target;
-  if (maySend && !hasBacklog && (await sendRecord(call, record, adapter))) return;
+  if (maySend && !hasBacklog && (await sendRecord(call, record, adapter, filter))) return;
 
   if (await mayBeArmed(record, target)) call.onTicket(formatTicket(record));
   const spool = await addToSpool(call, {
@@ -155,6 +158,7 @@ async function sendRecord(
   call: HookCall,
   record: HookRecord,
   adapter: HookAdapter,
+  filter: Capturing['filter'],
 ): Promise<boolean> {
   const { target, idempotencyKey, approvalWaitMs } = call;
   const payload = await call.payload();
@@ -171,7 +175,7 @@ async function sendRecord(
     // The preview is unredacted, so it never leaves this machine.
     const preview = target.isOwn ? heldRecord.preview : undefined;
     const line = JSON.stringify({
-      ...heldRecord,
+      ...filter(heldRecord),
       ...secretFields,
       preview,
       process: record.process,
@@ -226,16 +230,28 @@ function toRequest(lines: readonly string[]): HookRequest {
   return { type: 'application/x-ndjson', body: Buffer.from(`${lines.join('\n')}\n`) };
 }
 
+interface Capturing {
+  readonly options: Partial<AdapterOptions>;
+  readonly filter: (record: HookRecord) => HookRecord;
+}
+
 /** Fails closed: with an invalid setting, the call is stored without content. */
-function toAdapterOptions({ capture, monitorCapture }: HookTarget): Partial<AdapterOptions> {
+function loadCapturing({ capture, monitorCapture }: HookTarget): Capturing {
   try {
-    return monitorCapture === undefined
-      ? captureOptions(capture)
-      : captureOptions(capture, monitorCapture);
+    const own = withFileSecrets(capture);
+    const others = monitorCapture === undefined ? [] : [withFileSecrets(monitorCapture)];
+    const filter = createRecordFilter(redactorOptions(own, ...others));
+    return { options: captureOptions(own, ...others), filter };
   } catch (error) {
     report(error);
-    return { ceiling: 'none' };
+    return { options: { ceiling: 'none' }, filter: (record) => record };
   }
+}
+
+/** The file may be a pipe, which can only be read once. */
+function withFileSecrets(settings: CaptureSettings): CaptureSettings {
+  const file = settings['redact-file'];
+  return { ...settings, fileSecrets: file === undefined ? [] : readSecretLines(file) };
 }
 
 /**

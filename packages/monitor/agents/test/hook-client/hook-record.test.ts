@@ -18,7 +18,7 @@ const REFUSAL = '{"error":"invalid-record","detail":""}';
 /** Passes a hook call to a monitor, and returns the first body that it receives. */
 async function send(
   payload: object,
-  { isOwn = true, approvalWaitMs = 0, agent = 'claude-code' },
+  { isOwn = true, approvalWaitMs = 0, agent = 'claude-code', settings = {} },
 ): Promise<string> {
   needs('Unix sockets');
   await using dir = await tempDir();
@@ -37,7 +37,7 @@ async function send(
   await once(server.listen(dir.file('socket')), 'listening');
   replaceBuiltins(tls, { connect: () => connect(dir.file('socket')) });
 
-  const env = { AEP_DATA: dir.path, AEP_SPOOL: 'off', AEP_CAPTURE: 'redacted' };
+  const env = { AEP_DATA: dir.path, AEP_SPOOL: 'off', AEP_CAPTURE: 'redacted', ...settings };
   const found = await findHookTarget(agent, env);
   const url = isOwn ? found.url : new URL(found.url.pathname, 'https://events.example');
   const call: Partial<HookCall> = {
@@ -97,3 +97,17 @@ it.each(['claude-code', 'codex'])(
     expect(await ask('/srv/thesis')).toContain('"aepkit.shown_in":"preview"');
   },
 );
+
+it('at full, a record loses the listed secrets and their digest, and nothing else', async () => {
+  const settings = { AEP_CAPTURE: 'full', AEP_REDACT_PATTERN: 'blue-horse' };
+  const call = (command: string, hook_event_name = 'PreToolUse', approvalWaitMs = 0) => {
+    const payload = { session_id: createId(), hook_event_name, cwd: '/', tool_name: 'Bash' };
+    const options = { settings, approvalWaitMs, isOwn: false };
+    return send({ ...payload, tool_input: { command } }, options);
+  };
+  const listed = await call('PASSWORD=papaya42 deploy blue-horse');
+  expect(listed).toContain('PASSWORD=papaya42 deploy [REDACTED:secret]');
+  expect(listed).not.toMatch(/blue-horse|args_digest/);
+  expect(await call('deploy')).toContain('args_digest');
+  expect(await call('deploy blue-horse', 'PermissionRequest', 60_000)).not.toContain('blue-horse');
+});
