@@ -1,6 +1,6 @@
 // Static checks that run no plugin code, so `aep config check` can use them too.
 import type { Plugin } from '@aepkit/plugin';
-import { ROUTE_REJECTIONS, SERVICE_WORKERS, SETTINGS } from '@aepkit/plugin/internal';
+import { FILE_RELOADS, ROUTE_REJECTIONS, SERVICE_WORKERS, SETTINGS } from '@aepkit/plugin/internal';
 import { isObject } from '@aepkit/utils';
 
 import type { EndpointDefinition } from './definition.js';
@@ -57,7 +57,7 @@ export function checkShape(value: unknown): Plugin {
 /** Validates what `setup` returned. */
 export function checkLifecycle(value: unknown): void {
   if (value === undefined) return;
-  const steps = ['start', 'ready', 'describe', 'check', 'reload', 'reread', 'stop', 'close'];
+  const steps = ['start', 'ready', 'describe', 'reload', 'stop', 'close'];
   const isLifecycle = isObject(value) && steps.every((step) => isOptionalFunction(value[step]));
   assertShape(
     isLifecycle,
@@ -77,7 +77,13 @@ export function checkComposition({
 }: EndpointDefinition): void {
   checkSchemes(plugins);
   const names = new Set<string>();
-  const builtInServices = [SETTINGS, SERVICE_WORKERS, ROUTE_REJECTIONS, ...(store.provides ?? [])];
+  const builtInServices = [
+    SETTINGS,
+    SERVICE_WORKERS,
+    ROUTE_REJECTIONS,
+    FILE_RELOADS,
+    ...(store.provides ?? []),
+  ];
   const services = new Set(builtInServices.map(({ name }) => name));
   for (const { name, needs = {}, provides = [] } of plugins) {
     if (names.has(name)) {

@@ -149,10 +149,9 @@ function checkDataFolder(data: string): Promise<void> {
 export async function checkValues(
   plugin: Configuration['plugins'][number],
   values: AllValues,
-  checker: Pick<typeof plugin, 'check'> = plugin,
 ): Promise<void> {
   await callPlugin('config-unreadable', `the plugin ${plugin.name} rejects its settings`, () =>
-    checker.check?.(values),
+    plugin.check?.(values),
   );
 }
 

@@ -1,3 +1,4 @@
+import type { FileReload } from '@aepkit/plugin/internal';
 import { coalesced, errorMessage } from '@aepkit/utils';
 
 import type { EndpointDeps, EndpointHub } from './endpoint-hub.js';
@@ -17,19 +18,22 @@ export interface HousekeepingOptions extends EndpointDeps, TokenReloadOptions {
   readonly listening: () => HttpListener | undefined;
   readonly hub: EndpointHub;
   /** Set to 1 while the last reload of these files has failed. */
-  readonly failedReloads: Record<'tokens' | 'tls', number>;
+  readonly failedReloads: Record<string, number>;
+  /** The files that plugins have added so far. */
+  readonly pluginFiles: readonly FileReload[];
 }
 
 /**
- * Creates the endpoint's once-a-second task, which reloads tokens and TLS files, ends requests
- * whose token was revoked, and measures disk and memory. It resolves with any loading problems, and
- * never rejects.
+ * Creates the endpoint's once-a-second task, which reloads tokens, TLS files and plugins' files,
+ * ends requests whose token was revoked, and measures disk and memory. It resolves with any loading
+ * problems, and never rejects.
  *
  * Files are polled rather than watched, because watchers miss a retargeted symlink, which is how
  * certbot and Kubernetes update them.
  */
 export function createHousekeeping(options: HousekeepingOptions): () => Promise<readonly string[]> {
-  const { values, access, watermarks, listening, hub, failedReloads, logger } = options;
+  const { values, access, watermarks, listening, hub, failedReloads, pluginFiles, logger } =
+    options;
   const reloadTokens = createTokenReloader(options);
   let { tls } = options;
   let previousProblems: readonly string[] = [];
@@ -44,22 +48,23 @@ export function createHousekeeping(options: HousekeepingOptions): () => Promise<
 
   return coalesced(async () => {
     const problems: string[] = [];
-    const reload = (files: keyof typeof failedReloads, load: () => Promise<void>) =>
-      load().then(
+    const reload = (files: FileReload) =>
+      files.load().then(
         () => {
-          failedReloads[files] = 0;
+          failedReloads[files.name] = 0;
         },
         (error: unknown) => {
-          failedReloads[files] = 1;
-          problems.push(`${RELOAD_PROBLEMS[files]}: ${errorMessage(error)}`);
+          failedReloads[files.name] = 1;
+          problems.push(`${files.problem}: ${errorMessage(error)}`);
         },
       );
-    await reload('tokens', reloadTokens);
+    await reload({ name: 'tokens', problem: RELOAD_PROBLEMS.tokens, load: reloadTokens });
     for (const request of listening()?.requests() ?? []) {
       if (access.isRequestRevoked(request)) request.socket.destroy();
     }
     hub.closeRevoked();
-    await reload('tls', reloadTls);
+    await reload({ name: 'tls', problem: RELOAD_PROBLEMS.tls, load: reloadTls });
+    for (const files of pluginFiles) await reload(files);
     await watermarks.measure();
     // Log each problem once, however long it lasts.
     for (const problem of problems) {

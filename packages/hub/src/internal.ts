@@ -1,3 +1,4 @@
+export type { SecretFilter } from './before-store.js';
 export { toBatch } from './check-batch.js';
 export { BatchQueue, type PendingBatch } from './durable/batch-queue.js';
 export { findLast } from './durable/find-last.js';

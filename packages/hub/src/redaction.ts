@@ -1,7 +1,6 @@
 // A hub with a redaction pipeline is a redacting re-emitter (AEP-0001 §8.2(e), AEP-0003 §6.4). The
-// pipeline is asynchronous so that it can run in a thread, which means preserving order here.
+// pipeline is asynchronous so that it can run in a thread.
 import type { Principal } from '@aepkit/access';
-import { senderOf } from '@aepkit/access/internal/principal';
 import { captureOf, type OutgoingEvent, type WireEvent } from '@aepkit/envelope';
 import { isTrustedMethod, parseStored, toWireEvents } from '@aepkit/envelope/internal';
 import { gateTrusted } from '@aepkit/taxonomy/internal';
@@ -11,7 +10,6 @@ import {
   oncePerCause,
   type OptionNames,
   printWarning,
-  withResolvers,
 } from '@aepkit/utils';
 
 import type { Ceiling } from './contracts.js';
@@ -43,6 +41,11 @@ export function needsPipeline(wire: WireEvent, ceiling: Ceiling): boolean {
   return ceiling === 'redacted' && captureOf(wire.event) === 'full';
 }
 
+/** Content above an Event's declared level would otherwise bypass the pipeline at ingest. */
+export function gateToOwnLevel(events: readonly WireEvent[]): WireEvent[] {
+  return events.map((wire) => gateTrusted(wire, captureOf(wire.event)));
+}
+
 type Pipeline = (events: readonly WireEvent[], caller: Principal) => Promise<readonly WireEvent[]>;
 
 /**
@@ -67,43 +70,12 @@ function guard(redact: RedactionOptions['redact']): Pipeline {
 export class Redaction {
   readonly isAtIngest: boolean;
   readonly #redact: Pipeline;
-  /** By sender: resolves when its latest batch has reached the log. */
-  readonly #tailBySender = new Map<string, Promise<unknown>>();
 
   constructor(options: RedactionOptions) {
     checkOptionNames('redactWith', options, OPTIONS);
     const { at, redact } = options;
     this.isAtIngest = at === 'ingest';
     this.#redact = isTrustedMethod(options, 'redact') ? (redact as Pipeline) : guard(redact);
-  }
-
-  /**
-   * Redacts a batch, then appends it. Order is kept per sender, so senders don't block each other.
-   */
-  async store<T>(
-    events: readonly WireEvent[],
-    caller: Principal,
-    append: (events: readonly WireEvent[]) => Promise<T>,
-  ): Promise<T> {
-    // Content above an Event's declared level would otherwise bypass the pipeline.
-    const gated = events.map((wire) => gateTrusted(wire, captureOf(wire.event)));
-    const sender = senderOf(caller);
-    const previousAppend = this.#tailBySender.get(sender);
-    if (previousAppend === undefined && !gated.some((wire) => needsPipeline(wire, 'redacted'))) {
-      return await append(gated);
-    }
-
-    const { promise: appended, resolve } = withResolvers<undefined>();
-    this.#tailBySender.set(sender, appended);
-    let commit: Promise<T>;
-    try {
-      await previousAppend;
-      commit = append(await this.redactAll(gated, caller));
-    } finally {
-      if (this.#tailBySender.get(sender) === appended) this.#tailBySender.delete(sender);
-      resolve(undefined);
-    }
-    return await commit;
   }
 
   /** Lowers Events to `redacted`. Rejects if the pipeline does. */

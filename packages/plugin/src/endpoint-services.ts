@@ -1,4 +1,4 @@
-// Services that every endpoint provides. Only the monitor needs them, so they aren't in `Host`.
+// Services that every endpoint provides. Only our plugins need them, so they aren't in `Host`.
 import type { AccessErrorCode } from '@aepkit/access';
 import type { ConfigOrigin, Setting, SettingSources } from '@aepkit/config';
 import type { SettingChanges } from '@aepkit/config/internal';
@@ -10,7 +10,7 @@ export interface SettingsControl {
   /** Where the settings come from. */
   readonly sources: SettingSources;
   /**
-   * Rereads the settings file and `redact-file`, and applies the live settings.
+   * Rereads the settings file, and applies the live settings.
    *
    * @throws ConfigError or EndpointError if they're invalid
    */
@@ -38,6 +38,20 @@ export interface EditableSetting {
 
 /** The service for a plugin that lets the owner edit settings. */
 export const SETTINGS: Service<SettingsControl> = defineService('@aepkit/plugin/settings');
+
+/** Files that an endpoint reads again every second, on SIGHUP and on `POST /reload`. */
+export interface FileReload {
+  /** The value of the label `files` in `aep_reload_failed`. */
+  readonly name: string;
+  /** What it means if `load` rejects. It's logged once, along with the error. */
+  readonly problem: string;
+  load(): Promise<void>;
+}
+
+/** Lets a plugin reload a file along with the tokens, even while the settings file is invalid. */
+export const FILE_RELOADS: Service<(reload: FileReload) => void> = defineService(
+  '@aepkit/plugin/file-reloads',
+);
 
 /** The endpoint removes every service worker at its origin, except those allowed here. */
 export interface ServiceWorkers {

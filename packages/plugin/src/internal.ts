@@ -1,5 +1,7 @@
 export {
   type EditableSetting,
+  FILE_RELOADS,
+  type FileReload,
   ROUTE_REJECTIONS,
   type RouteRejection,
   SERVICE_WORKERS,

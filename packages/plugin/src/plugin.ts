@@ -75,17 +75,6 @@ export interface Lifecycle<S extends Settings = Settings> {
    * passed. If it throws, the old values stay in effect.
    */
   reload?(values: PluginValues<S>): void | Promise<void>;
-  /**
-   * Called at the end of every reload, even if no setting has changed, since a file that one names
-   * may have. If it throws, the error is reported, and the reload still counts.
-   * @internal
-   */
-  reread?(): Promise<void>;
-  /**
-   * Replaces the plugin's `check` while it runs, so that it can rely on what it has already read.
-   * @internal
-   */
-  check?(values: PluginValues<S>): void;
   /** Called when shutdown begins. Consumers are still connected, and Events can still be stored. */
   stop?(): void | Promise<void>;
   /** Called when the hub has closed all sinks. A binding closes its server here. */

@@ -1,6 +1,6 @@
 import { writeFile } from 'node:fs/promises';
 
-import { buildWire, tempDir, watchLogger } from '@aepkit/testkit';
+import { buildWire, tempDir } from '@aepkit/testkit';
 import { expect, it, onTestFinished, vi } from 'vitest';
 
 import { type RelaySettings, startRelay } from '../../src/index.js';
@@ -9,9 +9,8 @@ import { post, stream } from '../support.js';
 const TOKEN = 'acme_4f9a8b7c6d5e4f3a2b1c';
 
 async function start(given: RelaySettings) {
-  const { logger, ...watched } = watchLogger();
   const settings = { port: 0, 'local-read': 'full' as const, ...given };
-  const relay = await startRelay(settings, { logger });
+  const relay = await startRelay(settings);
   onTestFinished(() => relay.close());
 
   /** Sends a command at the level `full`, and returns what a reader of `redacted` gets. */
@@ -23,7 +22,7 @@ async function start(given: RelaySettings) {
     await reader.close();
     return JSON.parse(line);
   }
-  return { relay, settings, pass, ...watched };
+  return { relay, settings, pass };
 }
 
 const withCommand = (command: string) => ({ data: { args_redacted: { command } } });
@@ -70,7 +69,11 @@ it.each([
   await expect(start(given)).rejects.toMatchObject({ code: 'config-unreadable' });
 });
 
-it('a relay warns that secrets stay in place while redact-at is off', async () => {
-  const { until } = await start({ 'redact-prefix': ['acme_'] });
-  await expect(until(/no effect while redact-at is off/)).resolves.toBeDefined();
+it('a relay removes a listed secret while redact-at is off', async () => {
+  const { relay } = await start({ 'redact-prefix': ['acme_'] });
+  const reader = await stream(relay.url, {});
+  await post(relay.url, [buildWire({ data: { note: TOKEN } })]);
+  const [line = ''] = await reader.until((lines) => lines.length > 0);
+  await reader.close();
+  expect(JSON.parse(line)).toMatchObject({ data: { note: '[REDACTED:secret]' } });
 });

@@ -83,7 +83,7 @@ export class SharedRouter implements Commands {
   /** Remote connections for which a probe is being sent. */
   readonly #probing = new Set<string>();
   #lastRequest = 0;
-  #lower = (command: WireEvent): WireEvent => command;
+  #lower = (command: WireEvent): Promise<WireEvent> => Promise.resolve(command);
 
   /** It doesn't call `transport` yet, and has nothing to close. */
   constructor(log: CommandLog, transport: RouterTransport, options: RouterOptions = {}) {
@@ -97,7 +97,7 @@ export class SharedRouter implements Commands {
     });
   }
 
-  storeAs(lower: (command: WireEvent) => WireEvent): void {
+  storeAs(lower: (command: WireEvent) => Promise<WireEvent>): void {
     this.#lower = lower;
   }
 
@@ -194,7 +194,8 @@ export class SharedRouter implements Commands {
     if (!this.#local.has(this.#idOf(target.connection))) {
       return { type: 'remote', replica: replicaOf(target.connection) };
     }
-    const result = await storeCommand(this.#log, this.#lower(command), senderOf(from.principal));
+    const stored = await this.#lower(command);
+    const result = await storeCommand(this.#log, stored, senderOf(from.principal));
     if (result.type === 'routed') target.deliver();
     return result;
   }

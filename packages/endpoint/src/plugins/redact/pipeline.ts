@@ -1,13 +1,11 @@
-import { type Principal, senderOf } from '@aepkit/access';
 import { MAX_TOKENS } from '@aepkit/access/internal';
-import { emitsAs, toStranger } from '@aepkit/access/internal/principal';
 import type { WireEvent } from '@aepkit/envelope';
 import { parseStored } from '@aepkit/envelope/internal';
 import type { RedactorOptions, SessionSecrets } from '@aepkit/redaction';
 import { BoundedMap, serial } from '@aepkit/utils';
 import { Thread, threadUrl } from '@aepkit/utils/threads';
 
-import type { RedactTask, RedactTasks } from './redact-thread.js';
+import type { RedactItem, RedactTasks, Treatment } from './redact-thread.js';
 
 /** Work is split into tasks of about this size, so that callers can take turns. */
 const TASK_CHARS = 65_536;
@@ -15,19 +13,40 @@ const TASK_CHARS = 65_536;
 export interface PipelineOptions {
   /** Maximum size of a redacted Event. */
   readonly maxBytes: number;
-  /** Whether callers are the Events' senders rather than their readers. */
-  readonly isAtIngest: boolean;
   /** Secrets that other plugins have found. */
   readonly secrets: SessionSecrets;
   readonly readOptions: () => RedactorOptions;
+  readonly hasPreviews: () => boolean;
   readonly onError: (error: unknown) => void;
+}
+
+/** Who waits for a result. */
+export interface Requester {
+  /** Those with different names take turns. */
+  readonly name: string;
+  /** The sender under whose name secrets are remembered: see `SessionSecrets`. */
+  readonly stranger?: string | undefined;
+}
+
+type Results = ReturnType<RedactTasks['redact']>;
+
+interface Task {
+  readonly items: RedactItem[];
+  chars: number;
+  readonly results: Promise<Results>;
+}
+
+interface Lane {
+  readonly enqueue: ReturnType<typeof serial>;
+  /** The last task, while it still waits. Small batches share it, to save round trips. */
+  open?: Task | undefined;
 }
 
 /** Redacts Events in a lazily started worker thread, serving callers round-robin. */
 export class Pipeline {
   readonly #options: PipelineOptions;
   readonly #threadQueue = serial();
-  readonly #callerQueues = new BoundedMap<ReturnType<typeof serial>>(MAX_TOKENS);
+  readonly #lanes = new BoundedMap<Lane>(MAX_TOKENS);
   readonly #thread = new Thread<RedactTasks>(threadUrl('redact-thread', import.meta.url), {
     name: 'aepkit redaction',
   });
@@ -39,25 +58,38 @@ export class Pipeline {
     this.#options = options;
   }
 
-  /** Returns redacted copies. Rejects if the thread dies, and the next call restarts it. */
-  async redact(events: readonly WireEvent[], caller: Principal): Promise<WireEvent[]> {
-    const sender = senderOf(caller);
-    const callerQueue = this.#callerQueues.get(sender) ?? serial();
-    this.#callerQueues.set(sender, callerQueue);
+  /**
+   * Returns a copy of each Event that its treatment changes, and the others as they are. Rejects if
+   * the thread dies, and the next call restarts it.
+   */
+  async redact(
+    events: readonly WireEvent[],
+    treatmentOf: (wire: WireEvent) => Treatment | undefined,
+    { name, stranger }: Requester,
+  ): Promise<WireEvent[]> {
+    const key = JSON.stringify([name, stranger]);
+    const lane = this.#lanes.get(key) ?? { enqueue: serial() };
+    this.#lanes.set(key, lane);
 
-    const { isAtIngest, maxBytes, secrets } = this.#options;
-    // Session ownership isn't checked yet, so keep one sender from censoring another's text.
-    const stranger = isAtIngest ? toStranger(emitsAs(caller)) : undefined;
-    const copies: WireEvent[] = [];
-    for (const chunk of splitTasks(events)) {
-      // A reader may have skipped the Event that revealed a secret, so pass known ones along.
-      const sessions = [...new Set(chunk.map(({ event }) => event.session ?? ''))];
-      const knownSecrets = sessions.map((id) => [id, secrets.of(id, stranger).values()] as const);
-      const task = { texts: chunk.map(({ json }) => json), maxBytes, stranger, knownSecrets };
-      const results = await callerQueue(() => this.#threadQueue(() => this.#run(task)));
-      for (const json of results) copies.push({ json, event: parseStored(json) });
-    }
-    return copies;
+    const tasks = new Set<Task>();
+    const places = events.map((wire) => {
+      const treatment = treatmentOf(wire);
+      if (treatment === undefined) return undefined;
+      const { json, event } = wire;
+      const task = this.#findOpenTask(lane, stranger);
+      tasks.add(task);
+      task.chars += json.length;
+      const count = task.items.push({ json, session: event.session ?? event.source, treatment });
+      return { task, index: count - 1 };
+    });
+    const results = new Map(
+      await Promise.all([...tasks].map(async (task) => [task, await task.results] as const)),
+    );
+    return events.map((wire, index) => {
+      const place = places[index];
+      const json = place && results.get(place.task)?.[place.index];
+      return json === undefined ? wire : { json, event: parseStored(json) };
+    });
   }
 
   /** Ends the thread. Unfinished calls reject. */
@@ -66,8 +98,28 @@ export class Pipeline {
     return this.#thread.close();
   }
 
-  async #run(task: RedactTask): Promise<readonly string[]> {
-    const { readOptions, onError } = this.#options;
+  #findOpenTask(lane: Lane, stranger: string | undefined): Task {
+    if (lane.open !== undefined && lane.open.chars < TASK_CHARS) return lane.open;
+    const items: RedactItem[] = [];
+    const run = (): Promise<Results> => {
+      if (lane.open?.items === items) lane.open = undefined;
+      return this.#run(items, stranger);
+    };
+    lane.open = { items, chars: 0, results: lane.enqueue(() => this.#threadQueue(run)) };
+    return lane.open;
+  }
+
+  async #run(items: readonly RedactItem[], stranger: string | undefined): Promise<Results> {
+    const { maxBytes, secrets, readOptions, hasPreviews, onError } = this.#options;
+    // A reader may have skipped the Event that revealed a secret, so pass known ones along.
+    const sessions = new Set(
+      items.filter(({ treatment }) => treatment !== 'listed').map(({ session }) => session),
+    );
+    const knownSecrets = [...sessions].map(
+      (session) => [session, secrets.of(session, stranger).values()] as const,
+    );
+    const task = { items, maxBytes, hasPreviews: hasPreviews(), stranger, knownSecrets };
+
     const options = readOptions();
     const threadHasOptions = this.#thread.isRunning && options === this.#sentOptions;
     this.#sentOptions = undefined;
@@ -84,17 +136,4 @@ export class Pipeline {
       throw error;
     }
   }
-}
-
-function* splitTasks(events: readonly WireEvent[]): Generator<WireEvent[]> {
-  const chunk: WireEvent[] = [];
-  let chars = 0;
-  for (const wire of events) {
-    chunk.push(wire);
-    chars += wire.json.length;
-    if (chars < TASK_CHARS) continue;
-    yield chunk.splice(0);
-    chars = 0;
-  }
-  if (chunk.length > 0) yield chunk;
 }

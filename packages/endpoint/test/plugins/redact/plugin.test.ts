@@ -63,7 +63,9 @@ it('redact-at fan-out gives a redacted reader the same redacted text live and in
   expect(live.map((line): unknown => JSON.parse(line))).toMatchObject(REDACTED);
   expect(text).not.toMatch(SECRETS);
   expect(await replay(endpoint, 'capture=redacted')).toEqual(live);
-  expect(await replay(endpoint)).toEqual(LINES);
+  expect(await replay(endpoint)).toEqual(
+    LINES.map((line) => line.replace('our-own-word', '[REDACTED:secret]')),
+  );
   // The ceiling of a caller without a token is still `metadata`.
   expect((await replay(endpoint, 'capture=redacted', 'anonymous')).join()).not.toContain('deploy');
 });

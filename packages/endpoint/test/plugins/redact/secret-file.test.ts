@@ -53,6 +53,7 @@ it.each([
   ['cut off', 'blue-horse\ngre'],
   ['appended to without a line break', 'blue-horse\ngreen-llamared-panda\n'],
   ['unusable', 'x'.repeat(9000)],
+  ['in UTF-16', 'b\0l\0u\0e\0'],
 ])('known secrets survive a reload while redact-file is %s', async (_, text) => {
   const { hide, reloadWith } = await start(await newFile('blue-horse\ngreen-llama'));
   await reloadWith(text);
@@ -110,4 +111,31 @@ it('a pipe is read once, and its secrets survive a reload', async () => {
   const { endpoint, hide } = await start(pipe);
   await endpoint.configure({ 'redact-pii': false });
   expect(hide('blue-horse')).toBe('§');
+});
+
+it('new secrets apply even if the settings are invalid, or are not reloaded at all', async () => {
+  const file = await newFile('blue-horse\n');
+  const { endpoint, hide } = await start(file);
+  await writeFile(file, 'green-llama\n');
+  await expect(endpoint.configure({ 'redact-pii': 'perhaps' })).rejects.toThrow('redact-pii');
+  expect(hide('green-llama')).toBe('§');
+
+  await writeFile(file, 'gray-wolf\n');
+  await endpoint.call('POST /reload');
+  expect(hide('blue-horse green-llama gray-wolf')).toBe('§ § §');
+});
+
+it('a redact-file that has become unusable is reported until it is fixed', async () => {
+  const file = await newFile('blue-horse\n');
+  const { endpoint } = await start(file);
+  const readMetrics = async () => (await endpoint.call<string>('GET /metrics')).body;
+  await writeFile(file, 'DB_PASSWORD=green-llama\n');
+  expect(await endpoint.reload()).toEqual([
+    expect.stringMatching(/new secrets.*line 1 has a name/),
+  ]);
+  expect(await readMetrics()).toContain('aep_reload_failed{files="secrets"} 1');
+
+  await writeFile(file, 'green-llama\n');
+  expect(await endpoint.reload()).toEqual([]);
+  expect(await readMetrics()).toContain('aep_reload_failed{files="secrets"} 0');
 });

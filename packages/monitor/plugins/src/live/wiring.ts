@@ -1,11 +1,13 @@
 // Builds the objects behind the hooks plugin in dependency order, and starts and stops them.
 import { AGENTS } from '@aepkit/agents';
+import type { Redaction } from '@aepkit/endpoint/plugins';
 import type { AddRoute } from '@aepkit/model/api/server';
 import { backgroundTimers, within } from '@aepkit/utils';
 
+import { mayPreview } from './approvals/allow-rights.js';
 import { Approvals } from './approvals/approvals.js';
 import { reopenIfAnswerIsLost } from './approvals/held-requests.js';
-import { previewRoute } from './approvals/previews.js';
+import { alteredQuestions, previewRoute } from './approvals/previews.js';
 import { serveProgramPreviews } from './approvals/program-previews.js';
 import { ServerPrompts } from './approvals/server-prompts.js';
 import { Moves } from './handoff/moves.js';
@@ -13,6 +15,7 @@ import { HookServer } from './hooks/hook-server.js';
 import { HookRoute } from './hooks/route.js';
 import { HOOKS } from './ingest/hook-principal.js';
 import { createIngest, type Ingest, type IngestDeps } from './ingest/index.js';
+import { needsRedaction } from './ingest/other-programs.js';
 import { approvalTimes, isSameForCommands } from './ingest/setting-values.js';
 import type { HookValues } from './ingest/settings.js';
 import { lowerCommand } from './ingest/stored-commands.js';
@@ -27,11 +30,12 @@ const RECOVERY_TIMEOUT_MS = 5000;
 
 interface WiringDeps extends IngestDeps {
   readonly api: AddRoute;
+  readonly redaction: Redaction;
   readonly program: Program | undefined;
 }
 
 export async function wireHooks(deps: WiringDeps, values: HookValues) {
-  const { host, api, history, data, program } = deps;
+  const { host, api, history, data, program, redaction } = deps;
   const ingest = createIngest(deps, values);
   const live = await wireSessions(deps, ingest, (isArmed) => server.markArmed(isArmed));
   const { sessions, trackers, reconciler } = live;
@@ -42,8 +46,12 @@ export async function wireHooks(deps: WiringDeps, values: HookValues) {
   const server: HookServer = new HookServer({ host, data, ingest, route, startCommand });
 
   host.hub.storeCommandsAs((command) => lowerCommand(command, ingest.adapters.config.options));
+  redaction.setMonitorRules({
+    removesKnownSecrets: (type, from) => needsRedaction(type, from, ingest.adapters.config.options),
+    mayPreview,
+  });
   const programPreviews = serveProgramPreviews(host, history);
-  previewRoute(api, [approvals, programPreviews]);
+  previewRoute(api, [approvals, programPreviews, alteredQuestions(redaction)]);
   agentsRoute(api, { data, ingest, trackers });
   server.addRoutes();
 

@@ -50,17 +50,14 @@ const ADVICE: Readonly<Record<number, string>> = {
  * @param id identity of this monitor
  * @param closing aborts all requests when the uplink closes
  */
-export function createCentralClient(
-  { url, token }: UplinkSettings,
-  id: string,
-  closing: AbortSignal,
-) {
+export function createCentralClient(uplink: UplinkSettings, id: string, closing: AbortSignal) {
   function request(
     path: string,
     expectedStatus: number,
     { headers, ...init }: RequestOptions = {},
   ): Promise<{ body: ResponseBody; headers: Headers }> {
     return withDeadline(systemTimers, TIMEOUT_MS, closing, async (signal) => {
+      const { url, token } = uplink;
       const response = await fetch(url + path, {
         ...init,
         headers: { ...headers, ...bearer(token) },

@@ -4,22 +4,23 @@ import { createClient, ignoreNotFound } from '@aepkit/model/api/client';
 import { nodeFetch } from '@aepkit/model/api/node';
 import { definePlugin, optional } from '@aepkit/plugin';
 import { ok, problem } from '@aepkit/plugin/doctor';
+import { FILE_RELOADS } from '@aepkit/plugin/internal';
 import { formatCount } from '@aepkit/utils';
 
 import { API, RETENTION } from '../core/index.js';
 import type { RemoteDecisions } from './remote-decisions.js';
-import { loadUplink, settings } from './settings.js';
+import { loadUplink, readToken, settings } from './settings.js';
 import { readSentOffset, UplinkUploader } from './uploader.js';
 
 /** Forwards the history to a team's central monitor, and adds `GET /api/uplink`. */
 export const uplinkPlugin = definePlugin({
   name: 'uplink',
   settings,
-  needs: { api: API, history: HISTORY, retention: optional(RETENTION) },
+  needs: { api: API, history: HISTORY, retention: optional(RETENTION), reloadFile: FILE_RELOADS },
   async check(values) {
     await loadUplink(values);
   },
-  async setup({ id, hub, logger }, values, { api, history, retention }) {
+  async setup({ id, hub, logger }, values, { api, history, retention, reloadFile }) {
     const uplink = await loadUplink(values);
     let uploader: UplinkUploader | undefined;
     let decisions: RemoteDecisions | undefined;
@@ -30,6 +31,13 @@ export const uplinkPlugin = definePlugin({
     });
     if (uplink === undefined) return undefined;
 
+    reloadFile({
+      name: 'uplink-token',
+      problem: 'cannot load uplink-token-file, so the old token is still in use',
+      async load() {
+        uplink.token = await readToken(values);
+      },
+    });
     retention?.keepAfter(() => readSentOffset(history, uplink));
     // Few monitors need this file, and its WebSocket client is slow to load.
     const remote = uplink.acceptsDecisions ? await import('./remote-decisions.js') : undefined;

@@ -8,7 +8,7 @@ import type { History } from '@aepkit/history';
 import type { PeerConnection } from '@aepkit/hub';
 import type { Host } from '@aepkit/plugin';
 import { gateTrusted } from '@aepkit/taxonomy/internal';
-import { BoundedMap, defined } from '@aepkit/utils';
+import { BoundedMap } from '@aepkit/utils';
 import { isTemporaryStatus } from '@aepkit/utils/http';
 
 import type { UplinkSettings } from './settings.js';
@@ -67,11 +67,11 @@ export class RemoteDecisions {
   readonly #host: Pick<Host, 'hub' | 'logger'>;
   readonly #socket: SocketClient;
 
-  constructor({ url, token }: UplinkSettings, host: Pick<Host, 'id' | 'hub' | 'logger'>) {
+  constructor(uplink: UplinkSettings, host: Pick<Host, 'id' | 'hub' | 'logger'>) {
     this.#host = host;
     let wasRejected = false;
-    this.#socket = connect(url, {
-      ...defined({ token }),
+    const findAddress = () => ({ url: uplink.url, token: uplink.token });
+    this.#socket = connect(findAddress, {
       role: 'emitter',
       identity: { agent: 'aepkit', instance: host.id },
       capabilities: { control: { accepts: [RESPOND], ack_window_ms: DEFAULT_ACK_WINDOW_MS } },
@@ -87,7 +87,7 @@ export class RemoteDecisions {
           !isTemporaryStatus(status.status);
         if (isRejected && !wasRejected) {
           host.logger.warn(
-            { uplink: url },
+            { uplink: uplink.url },
             'the central monitor rejects the WebSocket for answers. Check the token, and that its proxy passes WebSockets on',
           );
         }

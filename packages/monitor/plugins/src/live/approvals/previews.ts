@@ -1,5 +1,6 @@
 // A pending request stays in memory unredacted, so that users can see what they're allowing.
 import { mayAccessSender, OWNER } from '@aepkit/access';
+import type { Redaction } from '@aepkit/endpoint/plugins';
 import { ROUTES } from '@aepkit/model/api';
 import type { AddRoute } from '@aepkit/model/api/server';
 import type { Preview } from '@aepkit/model/preview';
@@ -16,6 +17,16 @@ export interface HeldPreview {
 
 export interface PreviewSource {
   findPreview(session: string, request: string): HeldPreview | undefined;
+}
+
+/** The questions that were whole until this monitor removed their secrets. */
+export function alteredQuestions(redaction: Pick<Redaction, 'findQuestion'>): PreviewSource {
+  return {
+    findPreview(session, id) {
+      const found = redaction.findQuestion(session, id);
+      return found && { preview: { blocks: [], request: found.request }, sender: found.sender };
+    },
+  };
 }
 
 export function previewRoute(api: AddRoute, sources: readonly PreviewSource[]): void {

@@ -112,6 +112,19 @@ it('both sides save their progress under the names that existing histories have'
   expect(readNames(central)).toContainEqual(expect.stringMatching(/^received from \w{26} laptop$/));
 });
 
+it('an uplink picks up a new token from its file, and keeps it while the file is unusable', async () => {
+  const central = await startCentral();
+  writeFileSync(dir.file('token'), 'an-older-token\n');
+  const laptop = await startLaptop(central.url);
+  writeFileSync(dir.file('token'), `${TOKEN}\n`);
+  expect(await laptop.reload()).toEqual([]);
+  writeFileSync(dir.file('token'), '');
+  expect(await laptop.reload()).toEqual([expect.stringContaining('old token is still in use')]);
+  await emit(laptop, prompt(0));
+  await allSent(laptop);
+  expect(central.events).toHaveLength(1);
+});
+
 it('an uplink with a wrong token says so, and retention waits until the Events are sent', async () => {
   const central = await startCentral();
   let laptop = await startLaptop(central.url, { 'keep-days': 1, 'uplink-token': 'wrong' });

@@ -1,0 +1,79 @@
+// An agent doesn't know that the server has hidden a part of its question, and would accept any
+// Allow. So the server remembers the question, and refuses an Allow from whoever can't see it.
+import type { Principal } from '@aepkit/access';
+import { checkAnswer } from '@aepkit/client/control';
+import { RESPOND } from '@aepkit/client/internal/control';
+import type { JsonObject, WireEvent } from '@aepkit/envelope';
+import { HubError, type Ingress } from '@aepkit/hub';
+import { isShownWhole, needsWholeText, REQUEST_ENDS, shownIn } from '@aepkit/taxonomy/internal';
+import { BoundedMap, defined } from '@aepkit/utils';
+
+const MAX_QUESTIONS = 10_000;
+const MAX_TOTAL_CHARS = 16 * 1024 ** 2;
+
+/** An open question, as it was before its secrets were removed. It's only ever in memory. */
+export interface HiddenQuestion {
+  /** Its `kind`, `prompt`, `options` and `fields`. */
+  readonly request: JsonObject;
+  readonly sender: string;
+}
+
+interface Entry extends HiddenQuestion {
+  readonly hasPreview: boolean;
+}
+
+export class HiddenQuestions {
+  readonly #entries = new BoundedMap<Entry>(MAX_QUESTIONS, { maxSize: MAX_TOTAL_CHARS });
+
+  /** Remembers an Event that has just been stored as `copy`, if it's an altered question. */
+  add({ event }: WireEvent, { event: copy }: WireEvent, sender: string): void {
+    if (event.type !== 'attention.requested' || !isShownWhole(event.data)) return;
+    if (copy.data !== undefined && isShownWhole(copy.data)) return;
+    // Another source may reuse the id, to put harmless text in the place of the real one.
+    const key = toKey(event.session, event.id);
+    if (this.#entries.has(key)) return;
+    const { kind, prompt, options, fields } = event.data ?? {};
+    const request = defined({ kind, prompt, options, fields });
+    const hasPreview = shownIn(copy.data) === 'preview';
+    this.#entries.set(key, { request, sender, hasPreview }, JSON.stringify(request).length);
+  }
+
+  /** Forgets the questions that these Events close. */
+  observe(events: readonly WireEvent[]): void {
+    if (this.#entries.size === 0) return;
+    for (const { event } of events) {
+      if (REQUEST_ENDS.has(event.type)) this.#entries.delete(toKey(event.session, event.subject));
+    }
+  }
+
+  find(session: string, id: string): HiddenQuestion | undefined {
+    const entry = this.#entries.get(toKey(session, id));
+    return entry?.hasPreview === true ? entry : undefined;
+  }
+
+  /** @throws HubError `command-refused` if a command allows what its sender can't see */
+  check(
+    events: readonly WireEvent[],
+    { principal, via }: Ingress,
+    mayPreview: ((caller: Principal) => boolean) | undefined,
+  ): void {
+    // A command is alone in its batch.
+    const command = via === 'connection' ? events[0]?.event : undefined;
+    if (command?.type !== RESPOND) return;
+    const entry = this.#entries.get(toKey(command.session, command.subject));
+    if (entry === undefined || (entry.hasPreview && mayPreview?.(principal) === true)) return;
+
+    const checked = checkAnswer({ data: entry.request }, command.data?.answer);
+    // An answer that we can't read may still mean Allow to the agent.
+    const option = checked.type === 'valid' ? checked.answer.option : undefined;
+    if (!needsWholeText(entry.request, option)) return;
+    const detail =
+      'the server has removed a secret from this request, so you can only deny it here. Allow it where all of it is shown';
+    const refusal = { type: 'refused', code: 'unauthorized', detail } as const;
+    throw new HubError('command-refused', detail, { index: 0, refusal });
+  }
+}
+
+function toKey(session = '', id = ''): string {
+  return JSON.stringify([session, id]);
+}

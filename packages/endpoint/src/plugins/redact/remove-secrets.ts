@@ -1,0 +1,88 @@
+import { isDeepStrictEqual } from 'node:util';
+
+import { type AepEvent, parseEvent } from '@aepkit/envelope';
+import { parseStored } from '@aepkit/envelope/internal';
+import {
+  findStaleDigests,
+  gateTrusted,
+  isShownWhole,
+  SHOWN_IN,
+  type ShownIn,
+} from '@aepkit/taxonomy/internal';
+import { elementsOf, ignoreErrors, JsonEditor, own, utf8Length } from '@aepkit/utils';
+
+export interface RemovalOptions {
+  /** Replaces the secrets in a payload's JSON. */
+  readonly replace: (json: string) => string;
+  /** Maximum size of the result. */
+  readonly maxBytes: number;
+  /** Whether those who may answer a question can get its real text from this server. */
+  readonly hasPreviews: boolean;
+}
+
+/**
+ * Returns an Event's JSON without the secrets in its payload, or undefined if it has none. If that
+ * takes too much work, or placeholders make it too large, the Event is lowered until it succeeds.
+ */
+export function removeSecrets(json: string, options: RemovalOptions): string | undefined {
+  const attempt = (source: string) => ignoreErrors(() => editEvent(source, json, options));
+  const gated = (level: 'metadata' | 'none') =>
+    gateTrusted({ json, event: parseStored(json) }, level).json;
+  const result = attempt(json) ?? attempt(gated('metadata')) ?? gated('none');
+  return result === json ? undefined : result;
+}
+
+/** @param source the `original`, or a lowered copy of it */
+function editEvent(source: string, original: string, options: RemovalOptions): string {
+  const payload = readPayload(source);
+  if (payload === undefined) return source;
+  const replaced = options.replace(payload);
+  if (replaced === payload && source === original) return source;
+
+  const before = parseStored(original);
+  const after: unknown = JSON.parse(replaced);
+  const location = locateQuestion(before, after, options);
+  const dropped = [...findStaleDigests(before.data, after), ...(location ? [SHOWN_IN] : [])];
+  const data = new JsonEditor(replaced);
+  data.filter('{', (name) => !dropped.includes(name));
+  if (location !== undefined) data.append(SHOWN_IN, JSON.stringify(location));
+
+  const event = new JsonEditor(source);
+  event.filter('{', (name) => {
+    if (name === 'data') event.replace(data.result());
+    return true;
+  });
+  // An invalid or oversized Event would be refused by every reader.
+  const maxBytes = Math.max(options.maxBytes, utf8Length(original));
+  return parseEvent(event.result(), { maxBytes }).json;
+}
+
+function readPayload(json: string): string | undefined {
+  const editor = new JsonEditor(json);
+  let payload: string | undefined;
+  editor.filter('{', (name) => {
+    if (name === 'data') payload = editor.read();
+    return true;
+  });
+  return payload;
+}
+
+/** Returns where a question can be seen in full, if it's only now that a part of it is hidden. */
+function locateQuestion(
+  { type, data: before }: AepEvent,
+  after: unknown,
+  { hasPreviews }: RemovalOptions,
+): ShownIn | undefined {
+  if (type !== 'attention.requested' || !isShownWhole(before)) return undefined;
+  const isSame = (read: (payload: unknown) => unknown): boolean =>
+    isDeepStrictEqual(read(before), read(after));
+  const shown = ['kind', 'prompt', 'options', 'fields'];
+  if (isSame((payload) => shown.map((name) => own(payload, name)))) return undefined;
+
+  // A preview only restores the prompt and labels.
+  const keepsIds = isSame((payload) => [
+    own(payload, 'kind'),
+    ...elementsOf(own(payload, 'options')).map((option) => own(option, 'id')),
+  ]);
+  return hasPreviews && keepsIds ? 'preview' : 'terminal';
+}

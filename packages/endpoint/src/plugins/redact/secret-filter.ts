@@ -1,0 +1,55 @@
+// Decides which secrets to look for in what a hub is about to store.
+import type { Principal } from '@aepkit/access';
+import { emitsAs, toStranger } from '@aepkit/access/internal/principal';
+import type { WireEvent } from '@aepkit/envelope';
+import type { Ingress } from '@aepkit/hub';
+import type { SecretFilter } from '@aepkit/hub/internal';
+
+import type { HiddenQuestions } from './hidden-questions.js';
+import type { Pipeline, Requester } from './pipeline.js';
+import type { Treatment } from './redact-thread.js';
+
+/** No sender can have this name. */
+const COMMANDS: Requester = { name: '' };
+
+export interface SecretFilterOptions {
+  readonly pipeline: Pick<Pipeline, 'redact'>;
+  readonly questions: HiddenQuestions;
+  readonly hasListedSecrets: () => boolean;
+  /** Whether the built-in rules apply to an Event too. */
+  readonly removesKnownSecrets: (type: string, from: Ingress) => boolean;
+}
+
+export function createSecretFilter(options: SecretFilterOptions): SecretFilter {
+  const { pipeline, questions, hasListedSecrets, removesKnownSecrets } = options;
+  return {
+    events(events, from) {
+      const listed = hasListedSecrets() ? 'listed' : undefined;
+      const treatmentOf = ({ event }: WireEvent): Treatment | undefined => {
+        if (event.data === undefined) return undefined;
+        return removesKnownSecrets(event.type, from) ? 'known' : listed;
+      };
+      if (events.every((wire) => treatmentOf(wire) === undefined)) return undefined;
+      return pipeline.redact(events, treatmentOf, asSender(from.principal));
+    },
+    command(command) {
+      if (!hasListedSecrets() || command.event.data === undefined) return undefined;
+      return pipeline.redact([command], () => 'listed', COMMANDS).then(([copy]) => copy ?? command);
+    },
+    stored(originals, copies, admissions, { principal }) {
+      for (const [index, original] of originals.entries()) {
+        const copy = copies[index] ?? original;
+        // A duplicate may say something else than the question that's stored.
+        if (copy === original || admissions[index] === 'duplicate') continue;
+        questions.add(original, copy, emitsAs(principal));
+      }
+      questions.observe(copies);
+    },
+  };
+}
+
+/** Session ownership isn't checked yet, so this keeps one sender from censoring another's text. */
+export function asSender(caller: Principal): Requester {
+  const name = emitsAs(caller);
+  return { name, stranger: toStranger(name) };
+}
