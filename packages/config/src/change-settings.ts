@@ -1,10 +1,16 @@
 // Changes a settings file that people also edit by hand.
-import { access, constants, readFile, stat } from 'node:fs/promises';
+import { access, constants, stat } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 
 import { errorMessage } from '@aepkit/utils';
-import { makeFolder, orMissing, replaceFile, resolveLinks } from '@aepkit/utils/files';
+import {
+  makeFolder,
+  orMissing,
+  readRegularTextFile,
+  replaceFile,
+  resolveLinks,
+} from '@aepkit/utils/files';
 import { parse, stringify } from 'smol-toml';
 
 import { ConfigError } from './errors.js';
@@ -97,7 +103,7 @@ export async function saveSettings(
 }
 
 async function readText(name: string): Promise<string> {
-  return new TextDecoder('utf-8', { fatal: true }).decode(await orMissing(readFile(name)));
+  return (await orMissing(stat(name))) === undefined ? '' : readRegularTextFile(name);
 }
 
 async function replaceText(

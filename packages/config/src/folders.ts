@@ -2,6 +2,7 @@ import { homedir } from 'node:os';
 import { isAbsolute, join } from 'node:path';
 
 import { isNonEmptyString } from '@aepkit/utils';
+import { expandHome } from '@aepkit/utils/files';
 
 /** Everything that determines a user's default folders. */
 export interface UserEnvironment {
@@ -41,7 +42,7 @@ export function settingsFile({ platform, env, home }: UserEnvironment = userEnvi
 export function stateFolder(
   { env, home }: Omit<UserEnvironment, 'platform'> = userEnvironment(),
 ): string {
-  if (isNonEmptyString(env.AEP_STATE)) return env.AEP_STATE;
+  if (isNonEmptyString(env.AEP_STATE)) return expandHome(env.AEP_STATE, home);
   return join(baseFolder(env.XDG_STATE_HOME) ?? join(home, '.local', 'state'), 'aepkit');
 }
 

@@ -1,6 +1,5 @@
-import { readFileSync } from 'node:fs';
-
 import { errorMessage } from '@aepkit/utils';
+import { expandHome, readRegularTextFile } from '@aepkit/utils/files';
 
 import { ConfigError } from './errors.js';
 import {
@@ -25,7 +24,8 @@ export interface SettingSources extends Omit<Sources, 'file'> {
 
 /** Returns the path of the settings file in effect. */
 export function configPath({ config, userConfig, env = {} }: SettingSources): string | undefined {
-  return config ?? (env.AEP_CONFIG === '' ? undefined : env.AEP_CONFIG) ?? userConfig;
+  const path = config ?? (env.AEP_CONFIG === '' ? undefined : env.AEP_CONFIG);
+  return path === undefined ? userConfig : expandHome(path);
 }
 
 /**
@@ -66,8 +66,10 @@ function withFile(sources: SettingSources): Sources {
 
 /** Only the `userConfig` file may be missing, in which case it counts as empty. */
 function readText(name: string, { userConfig }: SettingSources): string {
+  // Only by name: a `/dev/stdin` that leads there has lost the settings that it was meant to have.
+  if (name === '/dev/null') return '';
   try {
-    return new TextDecoder('utf-8', { fatal: true }).decode(readFileSync(name));
+    return readRegularTextFile(name);
   } catch (error) {
     if (name === userConfig && (error as NodeJS.ErrnoException).code === 'ENOENT') return '';
     const message = `cannot read the settings file ${name}: ${errorMessage(error)}`;

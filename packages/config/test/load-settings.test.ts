@@ -1,12 +1,12 @@
 import '@aepkit/testkit/home-guard';
 
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { homedir, tmpdir } from 'node:os';
 import { join } from 'node:path';
 
 import { afterAll, beforeAll, expect, it } from 'vitest';
 
-import { loadSettings } from '../src/index.js';
+import { list, loadSettings, string } from '../src/index.js';
 import { loadSomeSettings } from '../src/settings-file.js';
 import { collectorSettings } from './settings.js';
 
@@ -82,4 +82,38 @@ it('loadSomeSettings checks the settings that it is given, and ignores all other
 it('rejects an empty AEP_CONFIG, since the missing file may hold the token', () => {
   const load = () => loadSettings(collectorSettings, { env: { AEP_CONFIG: '' } });
   expect(load).toThrow('AEP_CONFIG is empty');
+});
+
+it.skipIf(process.platform === 'win32')('a device is refused, except for /dev/null', () => {
+  expect(() => loadSettings(collectorSettings, { config: '/dev/zero' })).toThrow(
+    'a pipe or device',
+  );
+  expect(loadSettings(collectorSettings, { config: '/dev/null' }).values.port).toBe(8787);
+});
+
+it('~ is expanded in the settings that name a path, wherever they come from', async () => {
+  const settings = {
+    file: string({ help: '', path: true }),
+    folders: list({ help: '', path: true }),
+    command: list({ help: '', path: 'first' }),
+    pattern: string({ help: '' }),
+  };
+  const config = await write('tilde.toml', 'command = ["~/a", "~/b"]\npattern = "~/a"\n');
+  const sources = { config, flags: { file: '~/a' }, env: { AEP_FOLDERS: 'b,~/a' } };
+  const path = join(homedir(), 'a');
+  expect(loadSettings(settings, sources).values).toEqual({
+    file: path,
+    folders: ['b', path],
+    command: [path, '~/b'],
+    pattern: '~/a',
+  });
+  expect(() => loadSettings(settings, { env: { AEP_CONFIG: '~/a' } })).toThrow(path);
+});
+
+it('a path may contain $ and %, but not start with a variable', () => {
+  const load = (data: string) => loadSettings(collectorSettings, { flags: { data } }).values.data;
+  for (const data of ['$HOME/aep', '${HOME}/aep', '%APPDATA%\\aep']) {
+    expect(() => load(data)).toThrow('--data must be a path without variables');
+  }
+  expect(load('./$HOME/50%')).toBe('./$HOME/50%');
 });

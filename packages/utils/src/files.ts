@@ -17,6 +17,7 @@ import { basename, dirname, join, resolve } from 'node:path';
 
 import { CodedError } from './errors.js';
 import { isInstance } from './realms.js';
+import { ignoreErrors } from './values.js';
 
 /** The errors that Windows returns for renaming or replacing an open file. */
 const IN_USE_CODES = ['EPERM', 'EACCES', 'EBUSY'];
@@ -206,13 +207,10 @@ const MAX_SECRET_BYTES = 1_048_576;
  * @throws {@link CodedError} `not-utf8`
  */
 export function decodeTextFile(bytes: Uint8Array, path: string): string {
-  try {
-    // UTF-16 without a mark, which PowerShell's `>>` appends, is valid UTF-8 that's full of NULs.
-    if (bytes.includes(0)) throw new TypeError('it has a NUL');
-    return new TextDecoder('utf-8', { fatal: true }).decode(bytes);
-  } catch (cause) {
-    throw new CodedError('not-utf8', `${path} isn't UTF-8 text. Save it as UTF-8`, { cause });
-  }
+  const text = ignoreErrors(() => new TextDecoder('utf-8', { fatal: true }).decode(bytes));
+  // UTF-16 without a mark, which PowerShell's `>>` appends, is valid UTF-8 that's full of NULs.
+  if (text !== undefined && !text.includes('\0')) return text;
+  throw new CodedError('not-utf8', `${path} isn't UTF-8 text. Save it as UTF-8`);
 }
 
 /**
@@ -225,13 +223,14 @@ export function readTextFile(path: string, maxBytes: number = MAX_SECRET_BYTES):
   const file = openSync(path, 'r');
   try {
     const chunks: Uint8Array[] = [];
-    const { size } = fstatSync(file);
+    const chunk = Buffer.allocUnsafe(65_536);
+    const stats = fstatSync(file);
     // A pipe has no size, and may never end.
-    for (let total = 0; Math.max(size, total) <= maxBytes;) {
-      const chunk = Buffer.allocUnsafe(65_536);
-      const length = readSync(file, chunk);
+    for (let total = 0; Math.max(stats.size, total) <= maxBytes;) {
+      // On macOS, every reader of a redirected `/dev/stdin` shares one position.
+      const length = readSync(file, chunk, { position: stats.isFile() ? total : null });
       if (length === 0) return decodeTextFile(Buffer.concat(chunks), path);
-      chunks.push(chunk.subarray(0, length));
+      chunks.push(Buffer.from(chunk.subarray(0, length)));
       total += length;
     }
     throw new CodedError('too-large', `${path} is larger than ${String(maxBytes)} bytes`);
@@ -241,16 +240,40 @@ export function readTextFile(path: string, maxBytes: number = MAX_SECRET_BYTES):
 }
 
 /**
+ * Like {@link readTextFile}, for a file that's read more than once. A pipe would be empty the
+ * second time, or block.
+ *
+ * @throws {@link CodedError} `not-a-file`, `too-large` or `not-utf8`
+ */
+export function readRegularTextFile(path: string, maxBytes?: number): string {
+  checkIsFile(statSync(path), path);
+  return readTextFile(path, maxBytes);
+}
+
+function checkIsFile(stats: Stats, path: string): void {
+  if (stats.isFile()) return;
+  const reason = stats.isDirectory()
+    ? 'a folder'
+    : 'a pipe or device. Save the text in a regular file';
+  throw new CodedError('not-a-file', `${path} is not a file, but ${reason}`);
+}
+
+/**
  * Reads a file in which aepkit keeps secrets of its own. File system errors propagate.
  *
  * @param maxBytes the size limit, 1 MiB by default
  * @throws {@link CodedError} `not-a-file`, `wrong-owner`, `not-private` or `too-large` if the file
- * can't be trusted
+ * can't be trusted, or `not-utf8`
  */
-export function readPrivateFile(
+export async function readPrivateFile(path: string, maxBytes?: number): Promise<string> {
+  return decodeTextFile(await readPrivateBytes(path, maxBytes), path);
+}
+
+/** Like {@link readPrivateFile}, but doesn't decode. */
+export function readPrivateBytes(
   path: string,
   maxBytes: number = MAX_SECRET_BYTES,
-): Promise<string> {
+): Promise<Uint8Array> {
   return readGuardedFile(path, maxBytes, isPrivate);
 }
 
@@ -259,18 +282,18 @@ export function readPrivateFile(
  * accepts one that belongs to root and that its group can read, which is how Kubernetes mounts a
  * Secret. PostgreSQL has the same rule for its key.
  */
-export function readSecretFile(path: string): Promise<string> {
+export async function readSecretFile(path: string): Promise<string> {
   const isSharedByRoot = ({ mode, uid }: Stats): boolean => uid === 0 && (mode & 0o037) === 0;
-  return readGuardedFile(
-    path,
-    MAX_SECRET_BYTES,
-    (stats) => isPrivate(stats) || isSharedByRoot(stats),
-  );
+  const isGuarded = (stats: Stats): boolean => isPrivate(stats) || isSharedByRoot(stats);
+  return decodeTextFile(await readGuardedFile(path, MAX_SECRET_BYTES, isGuarded), path);
 }
 
-/** Like {@link readSecretFile}, but whatever the file's mode. Don't trust what it returns. */
-export function readExposedFile(path: string): Promise<string> {
-  return readGuardedFile(path, MAX_SECRET_BYTES, () => true);
+/**
+ * Like {@link readSecretFile}, but whatever the file's mode and encoding. Use it only to find out
+ * which lines are gone, and grant nothing by what it returns.
+ */
+export async function readExposedFile(path: string): Promise<string> {
+  return (await readGuardedFile(path, MAX_SECRET_BYTES, () => true)).toString();
 }
 
 // eslint-disable-next-line @typescript-eslint/require-await -- see the first comment below
@@ -278,13 +301,13 @@ async function readGuardedFile(
   path: string,
   maxBytes: number,
   isGuarded: (stats: Stats) => boolean,
-): Promise<string> {
+): Promise<Buffer> {
   // Read synchronously, because starting the thread pool would cost each hook command 4 ms.
   // `O_NONBLOCK` keeps a pipe from blocking; on Windows, it's undefined and acts as 0.
   const file = openSync(path, constants.O_RDONLY | constants.O_NONBLOCK);
   try {
     const stats = fstatSync(file);
-    if (!stats.isFile()) throw new CodedError('not-a-file', `${path} is not a file`);
+    checkIsFile(stats, path);
     if (!isTrustedOwner(stats.uid)) {
       throw new CodedError(
         'wrong-owner',
@@ -302,7 +325,7 @@ async function readGuardedFile(
     if (stats.size > maxBytes) {
       throw new CodedError('too-large', `${path} is larger than ${String(maxBytes)} bytes`);
     }
-    return readFileSync(file, 'utf8');
+    return readFileSync(file);
   } finally {
     closeSync(file);
   }
@@ -326,12 +349,21 @@ export async function syncFolder(path: string): Promise<void> {
 }
 
 /**
+ * Replaces a leading `~` by the home folder. A shell does that too, but not in a settings file, in
+ * quotes, after `--flag=`, or on Windows.
+ */
+export function expandHome(path: string, home?: string): string {
+  const tilde = process.platform === 'win32' ? /^~(?:[\\/]|$)/ : /^~(?:\/|$)/;
+  return tilde.test(path) ? join(home ?? homedir(), path.slice(2)) : path;
+}
+
+/**
  * Returns where hook commands and local emitters look for a user's monitor.
  *
  * @param data a custom data folder, if there is one
  */
 export function resolveHookFolder(data: string | undefined, home?: string): string {
   return data
-    ? resolve(data, 'hook')
+    ? resolve(expandHome(data, home), 'hook')
     : join(home ?? homedir(), '.local', 'share', 'aepkit', 'hook');
 }

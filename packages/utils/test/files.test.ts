@@ -11,12 +11,16 @@ import {
   symlink,
   writeFile,
 } from 'node:fs/promises';
+import { join } from 'node:path';
 
 import { describe, expect, it, vi } from 'vitest';
 
 import {
+  expandHome,
   makeFolder,
+  readExposedFile,
   readPrivateFile,
+  readRegularTextFile,
   readSecretFile,
   readTextFile,
   realPath,
@@ -300,4 +304,36 @@ describe('readTextFile', () => {
   it.skipIf(isWindows)('stops reading a stream that never ends', () => {
     expect(() => readTextFile('/dev/zero')).toThrow('is larger than 1048576 bytes');
   });
+});
+
+describe('readRegularTextFile', () => {
+  it.skipIf(isWindows)('reads through a link, but refuses a pipe without waiting', async () => {
+    await using dir = await tempDir();
+    await writeFile(dir.file('real'), 'text');
+    await symlink(dir.file('real'), dir.file('link'));
+    execFileSync('mkfifo', [dir.file('pipe')]);
+    expect(readRegularTextFile(dir.file('link'))).toBe('text');
+    expect(() => readRegularTextFile(dir.file('pipe'))).toThrow('is not a file, but a pipe');
+  });
+});
+
+it('a file of secrets loses its mark, and only readExposedFile survives bad bytes', async () => {
+  await using dir = await tempDir();
+  const file = dir.file('secret');
+  await writeFile(file, '\uFEFFcafé', { mode: 0o600 });
+  expect([await readSecretFile(file), await readPrivateFile(file)]).toEqual(['café', 'café']);
+
+  await writeFile(file, Buffer.from('# café\nkept\n', 'latin1'));
+  await expect(readSecretFile(file)).rejects.toMatchObject({ code: 'not-utf8' });
+  await expect(readPrivateFile(file)).rejects.toMatchObject({ code: 'not-utf8' });
+  expect((await readExposedFile(file)).split('\n')).toContain('kept');
+});
+
+it.each([
+  ['linux', ['~', '~/a'], ['~\\a', '~kim/a', './~/a']],
+  ['win32', ['~', '~/a', '~\\a'], ['~kim\\a']],
+] as const)('on %s, expandHome expands %j, but not %j', (platform, expanded, kept) => {
+  using _platform = vi.spyOn(process, 'platform', 'get').mockReturnValue(platform);
+  for (const path of expanded) expect(expandHome(path, 'home')).toBe(join('home', path.slice(2)));
+  for (const path of kept) expect(expandHome(path, 'home')).toBe(path);
 });
