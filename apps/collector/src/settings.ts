@@ -13,10 +13,12 @@ const MAX_MB = 1_000_000_000;
 export const settings = {
   ...dataSettings,
   store: string({
+    path: true,
     connectionString: true,
     help: 'Where Events go: a folder, or a URL that several collectors can share, such as `postgres://aepkit@db.example/aepkit`. Plugins add schemes, such as `nats://`. The fallback is `events` in the data folder.',
   }),
   'store-password-file': string({
+    path: true,
     help: 'File containing the password for a `store` URL. PostgreSQL falls back to the one in the URL, and then to `PGPASSWORD`.',
   }),
   'store-days': integer({

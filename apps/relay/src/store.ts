@@ -16,6 +16,7 @@ export const relayStore = defineStore({
       help: 'Maximum number of sessions. The least recently active is evicted first.',
     }),
     'owner-token': string({
+      path: true,
       env: 'AEP_OWNER_TOKEN_FILE',
       help: 'Where to write the owner token, which is regenerated at each start and lets you send commands to agents.',
     }),

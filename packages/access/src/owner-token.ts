@@ -3,7 +3,14 @@ import { lstat, rm, unlink, writeFile } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 
 import { ignoreErrors, ownString } from '@aepkit/utils';
-import { isPrivate, orMissing, readPrivateFile, replaceFile } from '@aepkit/utils/files';
+import {
+  decodeTextFile,
+  isPrivate,
+  orMissing,
+  readPrivateBytes,
+  readPrivateFile,
+  replaceFile,
+} from '@aepkit/utils/files';
 import { readProcessStat } from '@aepkit/utils/proc';
 
 import { createSecret } from './secrets.js';
@@ -50,9 +57,13 @@ export function localUrl(url: string): string {
 export async function writeOwnerToken(file: string, owner: OwnerToken): Promise<void> {
   // A relay takes the path from a setting, and a wrong one must not destroy an unrelated file.
   if (basename(file) !== FILE_NAME) {
-    const existingText = (await orMissing(readPrivateFile(file, MAX_BYTES))) ?? '';
+    const bytes = (await orMissing(readPrivateBytes(file, MAX_BYTES))) ?? new Uint8Array();
     // A power cut can leave a file empty, or full of zeros.
-    if (/[^\0]/.test(existingText) && parseOwnerToken(existingText) === undefined) {
+    const isBlank = bytes.every((byte) => byte === 0);
+    if (
+      !isBlank &&
+      ignoreErrors(() => parseOwnerToken(decodeTextFile(bytes, file))) === undefined
+    ) {
       throw new Error('an unrelated file already has this name. Move it, or choose another path');
     }
   }

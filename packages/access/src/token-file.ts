@@ -39,8 +39,13 @@ export function parseTokenFile(text: string): TokenEntry[] {
   const lines: number[] = [];
   for (const [index, raw] of text.split('\n').entries()) {
     const content = raw.trim();
-    if (content === '' || content.startsWith('#')) continue;
     const line = index + 1;
+    // If lines end in CR alone, a comment would hide every token below it.
+    if (content.includes('\r')) {
+      const message = `line ${line}: has a lone CR. Save the file with LF or CRLF line endings`;
+      throw new AccessConfigError('invalid-line', message, line);
+    }
+    if (content === '' || content.startsWith('#')) continue;
     entries.push(normalizeEntry(parseLine(content, line), `line ${line}`, line));
     lines.push(line);
   }

@@ -119,3 +119,9 @@ describe('a single token', () => {
     expect(() => singleToken('x'.repeat(16))).not.toThrow();
   });
 });
+
+it('a comment cannot hide the tokens of a file whose lines end in CR alone', () => {
+  const lines = ['# who what secret', 'hooks emit emit-token-0123456789', ''];
+  expect(() => parseTokenFile(lines.join('\r'))).toThrow('line 1: has a lone CR');
+  expect(parseTokenFile(lines.join('\r\n'))).toHaveLength(1);
+});

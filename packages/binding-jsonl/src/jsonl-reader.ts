@@ -1,5 +1,9 @@
 import { EnvelopeError, parseEvent } from '@aepkit/envelope';
-import { DEFAULT_MAX_BYTES, isSupportedVersion } from '@aepkit/envelope/internal';
+import {
+  DEFAULT_MAX_BYTES,
+  describeLineError,
+  isSupportedVersion,
+} from '@aepkit/envelope/internal';
 import {
   checkInteger,
   checkLimit,
@@ -156,10 +160,10 @@ export class JsonlReader {
       return received === undefined ? item : { ...item, received };
     } catch (error) {
       if (!(error instanceof EnvelopeError)) throw error;
-      const { code, path, message } = error;
+      const { code, path } = error;
       const version = unsupportedVersionOf(text, code);
       return version === undefined
-        ? { type: 'invalid', code, path, detail: message, ...range }
+        ? { type: 'invalid', code, path, detail: describeLineError(error), ...range }
         : { type: 'skipped-version', version, ...range };
     }
   }
@@ -169,7 +173,7 @@ export class JsonlReader {
     const code = isTooLong ? 'line-too-long' : 'invalid-utf8';
     const detail = isTooLong
       ? `$: the line is larger than ${this.#maxLineBytes} bytes`
-      : '$: the bytes are not UTF-8 (AEP-0001 §5)';
+      : '$: the bytes are not UTF-8 (AEP-0001 §5). Save the file as UTF-8';
     return { type: 'invalid', code, path: '$', detail, ...range };
   }
 }

@@ -1,8 +1,8 @@
 // `@aepkit/binding-mqtt/plugin`: mounts the binding in a relay or a collector.
-import { readFile } from 'node:fs/promises';
 
 import { type EndpointValues, integer } from '@aepkit/config';
 import { definePlugin } from '@aepkit/plugin';
+import { readRegularTextFile } from '@aepkit/utils/files';
 
 import { DEFAULT_PORT, type MqttOptions, type MqttServer, serveMqtt } from './server.js';
 
@@ -20,7 +20,7 @@ const mqttPlugin = definePlugin({
     let server: MqttServer | undefined;
     return {
       async start(url) {
-        const tls = await readTls(values);
+        const tls = readTls(values);
         server = await serveMqtt(host.backend, { port: values['mqtt-port'], tls });
         const address = new URL(server.url);
         if (tls !== undefined) address.hostname = new URL(values['public-url'][0] ?? url).hostname;
@@ -34,8 +34,8 @@ const mqttPlugin = definePlugin({
 // The `plugins` setting loads the default export of a package's `./plugin` entry.
 export { mqttPlugin as default };
 
-async function readTls(values: EndpointValues): Promise<MqttOptions['tls']> {
+function readTls(values: EndpointValues): MqttOptions['tls'] {
   const { host, 'tls-cert': cert, 'tls-key': key } = values;
   if (cert === undefined || key === undefined) return undefined;
-  return { host, cert: await readFile(cert), key: await readFile(key) };
+  return { host, cert: readRegularTextFile(cert), key: readRegularTextFile(key) };
 }

@@ -1,8 +1,8 @@
 import { isAscii, isUtf8 } from 'node:buffer';
 import { setImmediate } from 'node:timers/promises';
 
-import { parseEvent, type WireEvent } from '@aepkit/envelope';
-import { DEFAULT_MAX_BYTES } from '@aepkit/envelope/internal';
+import { EnvelopeError, parseEvent, type WireEvent } from '@aepkit/envelope';
+import { DEFAULT_MAX_BYTES, describeLineError } from '@aepkit/envelope/internal';
 import { countJsonValues, isCount, jsonWeight, serial } from '@aepkit/utils';
 import { RouteError } from '@aepkit/utils/http';
 
@@ -45,7 +45,7 @@ export async function readEvents(
     ? body
     : Buffer.from(body.buffer, body.byteOffset, body.length);
   const spans = splitBody(bytes, shape, limits);
-  const parse = () => parseLines(bytes, spans, limits);
+  const parse = () => parseLines(bytes, spans, { shape, limits });
   const events = await (isDense(bytes, spans) ? denseBodyQueue(parse) : parse());
   try {
     await store(events);
@@ -63,15 +63,18 @@ function isDense(bytes: Buffer, spans: readonly LineSpan[]): boolean {
   return willYield && jsonWeight(bytes.toString('latin1')) > bytes.length;
 }
 
-function locate(error: unknown, location: EventLocation): RouteError {
+function locate(error: unknown, location: EventLocation, detail?: string): RouteError {
   const { status, code, message, headers, members } = toRejection(error);
-  return new RouteError(status, code, message, { headers, members: { ...location, ...members } });
+  return new RouteError(status, code, detail ?? message, {
+    headers,
+    members: { ...location, ...members },
+  });
 }
 
 async function parseLines(
   bytes: Buffer,
   spans: readonly LineSpan[],
-  limits: Limits,
+  { shape, limits }: Omit<ReadEventsOptions, 'store'>,
 ): Promise<WireEvent[]> {
   const parse = lineParser(bytes, limits);
   const events: WireEvent[] = [];
@@ -89,7 +92,10 @@ async function parseLines(
     try {
       wire = parse(span);
     } catch (error) {
-      throw locate(error, { index: events.length, line: span.line });
+      // A single Event may be indented.
+      const isLine = shape === 'batch' && error instanceof EnvelopeError;
+      const location = { index: events.length, line: span.line };
+      throw locate(error, location, isLine ? describeLineError(error) : undefined);
     }
     events.push(wire);
     if (shouldCountValues) valueCount += countJsonValues(wire.json);

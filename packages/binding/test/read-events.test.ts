@@ -317,3 +317,10 @@ it('large dense bodies are parsed one after the other, and hold up no others', a
   ]);
   expect(order).toEqual(['plain', 'long', 'short']);
 });
+
+it('a batch that has lost its line breaks is told so, but a single Event may be indented', async () => {
+  const body = buildWire().json.repeat(2);
+  const advice = { detail: expect.stringContaining('one whole Event on each line') };
+  expect(await read(body, 'batch')).toMatchObject(advice);
+  expect(await read(body, 'single')).not.toMatchObject(advice);
+});

@@ -41,7 +41,8 @@ export async function discoverLocalMonitor(): Promise<AgentKey> {
 /** Returns undefined if no monitor has left a key. */
 async function readKey(): Promise<AgentKey | undefined> {
   const text = await readPrivateFile(findKeyFile(), MAX_KEY_BYTES).catch((error: unknown) => {
-    if (errorCode(error) === 'ENOENT') return '';
+    // A power cut can leave the file full of zeros.
+    if (['ENOENT', 'not-utf8'].includes(errorCode(error) ?? '')) return '';
     throw error;
   });
 

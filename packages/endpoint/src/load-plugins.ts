@@ -1,7 +1,6 @@
 // Plugins run with the user's full rights, and the working directory may be an untrusted project,
 // so nothing in it must ever be loaded by accident.
-import { existsSync, readFileSync, statSync } from 'node:fs';
-import { homedir } from 'node:os';
+import { existsSync, statSync } from 'node:fs';
 import { dirname, isAbsolute, join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 
@@ -9,7 +8,7 @@ import { endpointSettings, type SettingSources } from '@aepkit/config';
 import { configPath, loadSomeSettings } from '@aepkit/config/internal';
 import { settingsFile } from '@aepkit/config/internal/folders';
 import type { Plugin } from '@aepkit/plugin';
-import { errorCode } from '@aepkit/utils/files';
+import { errorCode, readRegularTextFile } from '@aepkit/utils/files';
 
 import { callPlugin } from './call-plugin.js';
 import { checkShape } from './check-plugins.js';
@@ -71,7 +70,6 @@ async function importPlugin(
 
 function toAbsolute(path: string, folder: string | undefined): string {
   if (isAbsolute(path)) return path;
-  if (path.startsWith('~/')) return join(homedir(), path.slice(2));
   if (!RELATIVE_PATH.test(path)) {
     throw new Error('expected a package name, or a path that starts with / or ./');
   }
@@ -102,7 +100,7 @@ async function resolveFile(path: string): Promise<string> {
   if (!statSync(path).isDirectory()) return pathToFileURL(path).href;
 
   const manifestFile = join(path, 'package.json');
-  const manifest = JSON.parse(readFileSync(manifestFile, 'utf8')) as {
+  const manifest = JSON.parse(readRegularTextFile(manifestFile)) as {
     name?: string;
     exports?: unknown;
     main?: string;

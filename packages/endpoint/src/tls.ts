@@ -1,6 +1,7 @@
 import { createPrivateKey, X509Certificate } from 'node:crypto';
-import { readFile } from 'node:fs/promises';
 import { createSecureContext } from 'node:tls';
+
+import { readRegularTextFile, readTextFile } from '@aepkit/utils/files';
 
 import { EndpointError, wrapErrors } from './errors.js';
 
@@ -15,6 +16,7 @@ export interface TlsPair {
  *
  * @throws {@link EndpointError} `tls-unusable` if they're unreadable, invalid or don't match
  */
+// eslint-disable-next-line @typescript-eslint/require-await -- its callers expect a rejection
 export async function loadTls(
   cert: string | undefined,
   key: string | undefined,
@@ -24,7 +26,11 @@ export async function loadTls(
   if (cert === undefined || key === undefined) {
     throw new EndpointError('tls-unusable', 'set both tls-cert and tls-key');
   }
-  const pair = { cert: await readPem('tls-cert', cert), key: await readPem('tls-key', key) };
+  // A pipe can supply the first pair, but reading it again could block the server.
+  const read = current === undefined ? readTextFile : readRegularTextFile;
+  const readPem = (setting: string, path: string): string =>
+    wrapErrors('tls-unusable', `cannot read ${setting}`, () => read(path));
+  const pair = { cert: readPem('tls-cert', cert), key: readPem('tls-key', key) };
   if (pair.cert === current?.cert && pair.key === current.key) return current;
   const leaf = parsePem('tls-cert', cert, () => new X509Certificate(pair.cert));
   const privateKey = parsePem('tls-key', key, () => createPrivateKey(pair.key));
@@ -37,10 +43,6 @@ export async function loadTls(
   // Catches other problems, such as a broken chain or a weak key.
   parsePem('tls-cert', cert, () => createSecureContext(pair));
   return pair;
-}
-
-function readPem(setting: string, path: string): Promise<string> {
-  return wrapErrors('tls-unusable', `cannot read ${setting}`, () => readFile(path, 'utf8'));
 }
 
 /** OpenSSL's messages don't name the file. */

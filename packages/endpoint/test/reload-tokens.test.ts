@@ -52,6 +52,14 @@ it('a file with a bad line grants nothing, but revokes the tokens whose lines ha
   expect(await hasFailed(server)).toBe(false);
 });
 
+it("a file that isn't UTF-8 grants nothing, but still revokes", async () => {
+  await using server = await serve([KIM, LEE]);
+  const text = `# café\n${KIM}\n${line('new', 'all')}\n`;
+  await replaceFile(server.tokenFile, Buffer.from(text, 'latin1'));
+  expect(await server.reload()).toEqual([expect.stringContaining('Save it as UTF-8')]);
+  expect(await working(server, 'kim', 'lee', 'new')).toEqual(['kim']);
+});
+
 it('a file that others can read still revokes, and cannot bring a token back', async () => {
   needs('file modes');
   await using server = await serve([KIM, LEE]);

@@ -104,6 +104,15 @@ export const LONE_SURROGATE: Problem = {
   detail: 'the string contains a lone surrogate',
 };
 
+/**
+ * Returns the message for a line that has failed to parse. The usual cause of a line that isn't an
+ * object is indented JSON, or a client that has removed the line breaks.
+ */
+export function describeLineError({ code, message }: EnvelopeError): string {
+  const isWrongShape = code === 'invalid-json' || code === 'not-an-object';
+  return isWrongShape ? `${message}. Put one whole Event on each line` : message;
+}
+
 /** Throws for a problem with a JSON text (AEP-0001 §5). */
 export function rejectText(code: EnvelopeErrorCode, detail: string, path = '$'): never {
   throw new EnvelopeError(issueAt(path, { code, section: 'AEP-0001 §5', detail }));

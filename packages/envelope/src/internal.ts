@@ -1,6 +1,6 @@
 export { TRACEPARENT } from './check-envelope.js';
 export { canonicalJson } from './digest.js';
-export { ENVELOPE_ERROR_CODES } from './errors.js';
+export { describeLineError, ENVELOPE_ERROR_CODES } from './errors.js';
 export { checkUnwrapped, isSupportedVersion, isWireEvent, SUPPORTED_VERSIONS } from './event.js';
 export {
   CATEGORIES,

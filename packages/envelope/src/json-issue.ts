@@ -19,6 +19,8 @@ type Origin = 'parsed' | 'built';
 interface JsonCheck {
   readonly maxDepth: number;
   readonly origin: Origin;
+  /** Accepts a `bigint`, for a caller that writes its digits. */
+  readonly bigints?: boolean;
   /** Where the value is, if it's part of a larger one. */
   readonly rootPath?: readonly PathSegment[];
 }
@@ -65,14 +67,16 @@ interface StackFrame {
 class IssueFinder {
   readonly #maxDepth: number;
   readonly #isBuilt: boolean;
+  readonly #bigints: boolean;
   readonly #rootLength: number;
   readonly #path: PathSegment[];
   readonly #levels: StackFrame[] = [];
   readonly #ancestors = new Set<object>();
 
-  constructor({ maxDepth, origin, rootPath = [] }: JsonCheck) {
+  constructor({ maxDepth, origin, bigints = false, rootPath = [] }: JsonCheck) {
     this.#maxDepth = maxDepth;
     this.#isBuilt = origin === 'built';
+    this.#bigints = bigints;
     this.#rootLength = rootPath.length;
     this.#path = [...rootPath];
   }
@@ -109,6 +113,7 @@ class IssueFinder {
   #enter(value: unknown): EnvelopeIssue | undefined {
     if (typeof value === 'object' && value !== null) return this.#enterContainer(value);
     if (!this.#isBuilt || isJsonScalar(value)) return undefined;
+    if (this.#bigints && typeof value === 'bigint') return undefined;
     return this.#issue('not-json', 'the value has no JSON form');
   }
 

@@ -1,10 +1,11 @@
-import { defined, type JsonObject, type JsonValue } from '@aepkit/utils';
+import { defined, ignoreErrors, type JsonObject, type JsonValue } from '@aepkit/utils';
 
 /**
  * Writes a value that `jsonIssue` has accepted. Unlike `JSON.stringify`, it keeps `Infinity`, which
  * is how a number such as 1e999 is parsed, so whatever a peer has sent can be written again.
  */
-export function writeJson(value: JsonValue, { sort }: { readonly sort: boolean }): string {
+export function writeJson(value: JsonValue | bigint, { sort }: { readonly sort: boolean }): string {
+  if (typeof value === 'bigint') return String(value);
   if (value === Infinity) return '1e999';
   if (value === -Infinity) return '-1e999';
   if (typeof value !== 'object' || value === null) return JSON.stringify(value);
@@ -18,7 +19,9 @@ export function writeJson(value: JsonValue, { sort }: { readonly sort: boolean }
 
 /** {@link writeJson} in the value's own order, and mostly at the speed of `JSON.stringify`. */
 export function stringify(value: unknown): string {
-  const json = JSON.stringify(value);
-  // `Infinity` would have become `null`.
-  return json.includes('null') ? writeJson(value as JsonValue, { sort: false }) : json;
+  const json = ignoreErrors(() => JSON.stringify(value));
+  // A `bigint` throws, and `Infinity` would have become `null`.
+  return json === undefined || json.includes('null')
+    ? writeJson(value as JsonValue, { sort: false })
+    : json;
 }

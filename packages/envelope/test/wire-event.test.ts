@@ -229,6 +229,12 @@ describe('wireEvent', () => {
     },
   );
 
+  it('wireEvent writes a bigint in data with its exact digits', () => {
+    expect(emit({ ...full, data: { a: [1497549923779084301n, Infinity] } })).toContain(
+      '"data":{"a":[1497549923779084301,1e999]}',
+    );
+  });
+
   it('wireEvent rejects values without a JSON form', () => {
     const cyclic: Loose = {};
     cyclic.again = cyclic;
@@ -236,7 +242,6 @@ describe('wireEvent', () => {
       [{ a: NaN }, 'not-json $.data.a'],
       [{ a: [NaN] }, 'not-json $.data.a[0]'],
       [{ a: [undefined] }, 'not-json $.data.a[0]'],
-      [{ a: 1n }, 'not-json $.data.a'],
       [{ a: () => 1 }, 'not-json $.data.a'],
       [{ a: Symbol('x') }, 'not-json $.data.a'],
       [{ a: new Date(0) }, 'not-json $.data.a'],

@@ -1,9 +1,8 @@
 // `@aepkit/log-nats/plugin`: lets `aep collector --store` name NATS servers.
-import { readFile } from 'node:fs/promises';
 
 import { integer, string } from '@aepkit/config';
 import { definePlugin, type LogOptions, type PluginValues } from '@aepkit/plugin';
-import { readSecretFile } from '@aepkit/utils/files';
+import { readSecretFile, readTextFile } from '@aepkit/utils/files';
 
 import { SLOTS } from './format.js';
 import { openNatsLog } from './open-log.js';
@@ -13,10 +12,16 @@ import { resolveOptions } from './settings.js';
 const MB = 1_000_000;
 
 const settings = {
-  'nats-creds-file': string({ help: 'A `.creds` file, with the JWT and seed of a NATS user.' }),
-  'nats-ca-file': string({ help: "The authority that signed the NATS servers' certificates." }),
-  'nats-cert-file': string({ help: 'A client certificate for NATS.' }),
-  'nats-key-file': string({ help: 'The key of `nats-cert-file`.' }),
+  'nats-creds-file': string({
+    path: true,
+    help: 'A `.creds` file, with the JWT and seed of a NATS user.',
+  }),
+  'nats-ca-file': string({
+    path: true,
+    help: "The authority that signed the NATS servers' certificates.",
+  }),
+  'nats-cert-file': string({ path: true, help: 'A client certificate for NATS.' }),
+  'nats-key-file': string({ path: true, help: 'The key of `nats-cert-file`.' }),
   'nats-replicas': integer({
     default: 0,
     min: 0,
@@ -51,14 +56,14 @@ async function toOptions(
   if (maxMb < minMb) {
     throw new RangeError(`nats-max-mb must be at least ${minMb}, or four times max-body-bytes`);
   }
-  const readPublic = async (file?: string) => file && (await readFile(file, 'utf8'));
+  const readPublic = (file?: string) => file && readTextFile(file);
   const readSecret = async (file?: string) => file && (await readSecretFile(file));
   return {
     ...options,
     credentials: await readSecret(values['nats-creds-file']),
     tls: {
-      ca: await readPublic(values['nats-ca-file']),
-      cert: await readPublic(values['nats-cert-file']),
+      ca: readPublic(values['nats-ca-file']),
+      cert: readPublic(values['nats-cert-file']),
       key: await readSecret(values['nats-key-file']),
     },
     replicas: values['nats-replicas'] || undefined,

@@ -96,7 +96,8 @@ export async function readStateFile({ path }: StateFile): Promise<LoadedState<un
 function toDamage(error: unknown): { damage: string } {
   const code = errorCode(error);
   if (TRANSIENT_ERRORS.includes(code ?? '')) throw error;
-  return { damage: code === undefined ? 'was damaged' : `could not be used (${code})` };
+  const isDamaged = code === undefined || code === 'not-utf8';
+  return { damage: isDamaged ? 'was damaged' : `could not be used (${code})` };
 }
 
 async function validate<T>(

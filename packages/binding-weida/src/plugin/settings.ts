@@ -12,9 +12,11 @@ export type WeidaValues = PluginValues<WeidaSettings>;
 
 export const settings: WeidaSettings = {
   weida: list({
+    path: true,
     help: 'Addresses for sending and receiving Events over weida: a Unix socket path, `weida+pipe://NAME` on Windows, or `weida://HOST:PORT` for QUIC.',
   }),
   'weida-key': string({
+    path: true,
     help: 'PEM key file for `weida://`, created if missing. By default, a collector uses `weida-key.pem` in its data folder, and a relay uses `relay-weida-key.pem` in the default data folder.',
   }),
 };

@@ -1,9 +1,8 @@
-import { readFile } from 'node:fs/promises';
-
 import { list, string } from '@aepkit/config';
 import type { Verifier } from '@aepkit/identity';
 import { definePlugin, json } from '@aepkit/plugin';
 import { errorMessage } from '@aepkit/utils';
+import { readRegularTextFile } from '@aepkit/utils/files';
 
 /**
  * Verifies the identity document in each peer's `hello`, and serves the results at
@@ -13,6 +12,7 @@ export const identityPlugin = definePlugin({
   name: 'identity',
   settings: {
     'identity-keys': string({
+      path: true,
       guardsAccess: true,
       help: 'File of operator public keys, as printed by `aep identity keygen`. Used to verify agent identity documents.',
     }),
@@ -50,7 +50,7 @@ export const identityPlugin = definePlugin({
 async function loadVerifier(file: string): Promise<Verifier> {
   const { createVerifier, parseKeys } = await import('@aepkit/identity');
   try {
-    return await createVerifier(parseKeys(await readFile(file, 'utf8')));
+    return await createVerifier(parseKeys(readRegularTextFile(file)));
   } catch (cause) {
     throw new Error(`cannot use identity-keys ${file}: ${errorMessage(cause)}`, { cause });
   }

@@ -5,6 +5,7 @@ export const settings = {
     help: 'URLs of collectors and relays to read from, such as `http://127.0.0.1:8787`.',
   }),
   'upstream-token-file': string({
+    path: true,
     guardsAccess: true,
     help: 'File containing the upstream token. For several upstreams, use one `URL token` line each.',
   }),
