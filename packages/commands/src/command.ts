@@ -1,6 +1,6 @@
 // Exit codes, errors and flags shared by all commands.
 import { type JsonObject, SEVERITIES } from '@aepkit/envelope';
-import { isObject, tryParseJson } from '@aepkit/utils';
+import { isObject, parseExactJson, stringifyExactJson, tryParseJson } from '@aepkit/utils';
 import {
   Command,
   type CommandUnknownOpts,
@@ -8,7 +8,7 @@ import {
   Option,
 } from '@commander-js/extra-typings';
 
-import { parseTime } from './time.js';
+import { formatTime, isAheadWithoutYear, parseTime } from './time.js';
 
 /**
  * Exit codes of `aep`. A command throws {@link CliError}, or sets `context.exitCode` if it has
@@ -130,7 +130,14 @@ export function secondsParser(max: number): (text: string) => number {
 
 /** Parses a day, a time or an age such as `2h` into epoch milliseconds. */
 export function pastTime(text: string): number {
-  return Math.max(0, parseTimeFlag(text, -1));
+  const time = parseTimeFlag(text, -1);
+  // In January, `Dec 20` could be either year's, and everything is before the coming one.
+  if (isAheadWithoutYear(text)) {
+    const day = formatTime(time).slice('2026'.length, '2026-01-31'.length);
+    const example = `${new Date(time).getFullYear() - 1}${day}`;
+    throw new InvalidArgumentError(`That day is still to come. Add its year, as in ${example}.`);
+  }
+  return Math.max(0, time);
 }
 
 /** Like {@link pastTime}, but a duration counts forward, and a past time is an error. */
@@ -232,18 +239,17 @@ export function toFilter(flags: FlagsOf<typeof filterCommand>): string | undefin
       throw new UsageError(`--filter and --${name} both filter by ${name}. Use one of them`);
     }
   }
-  return JSON.stringify({ ...base, ...clauses });
+  return stringifyExactJson({ ...base, ...clauses });
 }
 
 /**
- * Parses a flag's value as a JSON object.
+ * Parses a flag's value as a JSON object. An integer that would be rounded becomes a `bigint`.
  *
  * @throws {@link CliError} if it's anything else
  */
 export function jsonObjectFlag(flag: string, text: string): JsonObject {
-  const value = tryParseJson(text);
-  if (!isObject(value)) {
+  if (!isObject(tryParseJson(text))) {
     throw new UsageError(`--${flag} must be a JSON object, such as '{"name":"value"}'`);
   }
-  return value;
+  return parseExactJson(text) as JsonObject;
 }

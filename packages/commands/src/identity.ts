@@ -1,4 +1,4 @@
-import { readFile, writeFile } from 'node:fs/promises';
+import { writeFile } from 'node:fs/promises';
 import { dirname } from 'node:path';
 
 import {
@@ -9,7 +9,7 @@ import {
   signCard,
 } from '@aepkit/identity';
 import { errorMessage } from '@aepkit/utils';
-import { readSecretFile, syncFolder } from '@aepkit/utils/files';
+import { readSecretFile, readTextFile, syncFolder } from '@aepkit/utils/files';
 import { Command } from '@commander-js/extra-typings';
 
 import { CliError, collect, EXIT, positive, UsageError } from './command.js';
@@ -71,11 +71,11 @@ export function identityCommand(context: Context) {
     .requiredOption('--keys <file>', 'File with the public keys that you trust')
     .addHelpText('after', '\nExample: aep identity verify deploy-bot.card --keys trusted-keys')
     .action(async (file, { keys }) => {
-      const verifier = await withErrorPrefix(`cannot use ${keys}`, async () =>
-        createVerifier(parseKeys(await readFile(keys, 'utf8'))),
+      const verifier = await withErrorPrefix(`cannot use ${keys}`, () =>
+        createVerifier(parseKeys(readTextFile(keys))),
       );
-      const claims = await withErrorPrefix(`cannot verify ${file}`, async () =>
-        verifier.verify((await readFile(file, 'utf8')).trim()),
+      const claims = await withErrorPrefix(`cannot verify ${file}`, () =>
+        verifier.verify(readTextFile(file).trim()),
       );
       await context.print(JSON.stringify(claims));
     });

@@ -40,13 +40,5 @@ export { toCliError } from './errors.js';
 export type { LocalServer, ScopeSource } from './local-server.js';
 export { type LoadCommand, type Program, runProgram } from './program.js';
 export { loadRelayCommand, protocolCommands } from './protocol-commands.js';
-export {
-  clip,
-  clipOrPad,
-  escapeText,
-  formatJson,
-  oneLine,
-  paint,
-  stringWidth,
-} from './terminal.js';
+export { clip, clipOrPad, escapeText, oneLine, paint, stringWidth } from './terminal.js';
 export { formatTime } from './time.js';

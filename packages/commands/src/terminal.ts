@@ -84,15 +84,6 @@ export const paint = {
   magenta: style('magenta'),
 };
 
-/** Like `JSON.stringify`, but writes `bigint` values as exact numbers. */
-export function formatJson(value: object): string {
-  // `JSON.rawJSON` exists since Node 21, but is missing from TypeScript's types.
-  const { rawJSON } = JSON as unknown as { rawJSON: (text: string) => unknown };
-  return JSON.stringify(value, (_name, member: unknown) =>
-    typeof member === 'bigint' ? rawJSON(member.toString()) : member,
-  );
-}
-
 /** Escapes user or agent text and puts it on one line, for a table cell. */
 export function oneLine(text: string): string {
   return escapeText(text.replace(/[ \t\r\n]+/g, ' ').trim());

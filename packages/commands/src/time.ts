@@ -53,6 +53,12 @@ export function parseTime(text: string): number | undefined {
   return match === null || formatClock(date).startsWith(clock) ? date.getTime() : undefined;
 }
 
+/** Whether a text is a day such as `Dec 20` that is still to come this year. */
+export function isAheadWithoutYear(text: string): boolean {
+  const day = text.replace(CLOCK, '');
+  return /^\w+ \d\d?$/.test(day) && resolveDay(day) > resolveDay('today');
+}
+
 /** Rewrites `today`, `yesterday`, `Jan 31` and `Jan 31, 2026` as `2026-01-31`. */
 function resolveDay(text: string): string {
   const now = new Date(Date.now());

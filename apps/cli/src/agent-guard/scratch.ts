@@ -3,14 +3,15 @@
 // or swap a file for a link at any time. So the agent only gets a link to a folder it can't write.
 import { randomBytes } from 'node:crypto';
 import { accessSync, constants } from 'node:fs';
-import { readdir, readFile, rm, rmdir, symlink, writeFile } from 'node:fs/promises';
+import { readdir, rm, rmdir, symlink, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 
 import { readOwnerToken } from '@aepkit/access/internal/owner-token';
 import { isInFolder } from '@aepkit/agents/folders';
 import { ownerTokenFile } from '@aepkit/history/storage/data-folder';
 import { scratchRoot } from '@aepkit/monitor-commands';
-import { errorCode, makeFolder, orMissing, realPath } from '@aepkit/utils/files';
+import { ignoreErrors } from '@aepkit/utils';
+import { errorCode, makeFolder, readRegularTextFile, realPath } from '@aepkit/utils/files';
 
 /** Each scratch folder records the path of its link in this file. */
 const LINK_FILE = 'linked-from';
@@ -56,7 +57,7 @@ function isSandboxed(): boolean {
 async function removeAbandoned(): Promise<void> {
   for (const name of await readdir(scratchRoot())) {
     const folder = join(scratchRoot(), name);
-    const link = await orMissing(readFile(join(folder, LINK_FILE), 'utf8'));
+    const link = ignoreErrors(() => readRegularTextFile(join(folder, LINK_FILE)));
     if (link === undefined || realPath(link) === folder) continue;
     if ((await readOwnerToken(ownerTokenFile(folder))) !== undefined) continue;
     await rm(folder, { recursive: true, force: true });

@@ -1,10 +1,10 @@
 import type { RosterEntry } from '@aepkit/client';
-import { elementsOf, own } from '@aepkit/utils';
+import { elementsOf, own, stringifyExactJson } from '@aepkit/utils';
 
 import { clientCommand, TOKEN_FLAG } from '../command.js';
 import type { Context } from '../context.js';
 import { findEndpoint } from '../endpoint.js';
-import { escapeText, formatJson, paint } from '../terminal.js';
+import { escapeText, paint } from '../terminal.js';
 import { openLink } from './control-link.js';
 
 export function rosterCommand(context: Context) {
@@ -22,7 +22,7 @@ export function rosterCommand(context: Context) {
       if (entries.length === 0) {
         context.say('no agent with a session is connected');
       } else if (flags.json === true) {
-        await context.print(entries.map(formatJson));
+        await context.print(entries.map(stringifyExactJson));
       } else {
         if (context.stdout.isTTY) {
           await context.print(paint.dim('session  agent  instance  accepts'));

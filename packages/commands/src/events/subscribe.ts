@@ -46,7 +46,7 @@ export async function* subscribe(
   const { url } = endpoint;
   const positions =
     request.since === undefined
-      ? positionFile && (await openSessionStore(positionFile))
+      ? positionFile && openSessionStore(positionFile)
       : startAt(request.since);
   const from = live === true ? undefined : 'all';
   const client = isWeida(url) ? await connectWeida(url, key) : connect(...toTarget(endpoint));
@@ -72,7 +72,7 @@ async function* subscribeByModel(
       capture,
       delivery,
       from: live === true ? undefined : 'all',
-      cursorStore: positionFile && (await openCursorStore(positionFile)),
+      cursorStore: positionFile && openCursorStore(positionFile),
     } as const),
     live: follow,
     signal,

@@ -10,7 +10,7 @@ export type LogPositions = Readonly<Record<string, JsonlPosition>>;
 /** Persists how far each log has been read. */
 export interface LogPositionStore {
   /** Returns the positions to resume from. */
-  load(): Promise<LogPositions>;
+  load(): LogPositions | Promise<LogPositions>;
   /** Replaces the stored positions. Calls never overlap. */
   save(positions: LogPositions): Promise<void>;
 }

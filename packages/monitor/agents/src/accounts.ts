@@ -1,7 +1,7 @@
 // A user can have several accounts for one agent, each with its own settings folder. A variable
 // such as `CLAUDE_CONFIG_DIR` selects one, but the monitor only sees its own environment.
 import { createHash } from 'node:crypto';
-import { readdir, readFile } from 'node:fs/promises';
+import { readdir } from 'node:fs/promises';
 import { homedir } from 'node:os';
 import { basename, dirname, isAbsolute, join, resolve } from 'node:path';
 
@@ -9,7 +9,7 @@ import { ADAPTERS } from '@aepkit/adapters';
 import type { HookSettings } from '@aepkit/adapters/kit';
 import { stateFolder } from '@aepkit/config/internal/folders';
 import { elementsOf, ignoreErrors, own, ownString } from '@aepkit/utils';
-import { makeFolder, replaceFile } from '@aepkit/utils/files';
+import { expandHome, makeFolder, readRegularTextFile, replaceFile } from '@aepkit/utils/files';
 
 import { agentFolder, inHome } from './installed-agent.js';
 
@@ -122,7 +122,7 @@ function accountFromEnvironment({ settings, folders }: Layout): Account {
 function accountFromFolder({ folders }: Layout, folder: string): Account {
   const transcripts = folders
     .filter((path) => !path.startsWith('$'))
-    .map((path) => (path.startsWith('~/') ? join(homedir(), path.slice(2)) : join(folder, path)));
+    .map((path) => (path.startsWith('~/') ? expandHome(path) : join(folder, path)));
   return { folder, transcripts };
 }
 
@@ -143,13 +143,9 @@ function accountsFolder(agent: string): string {
 /** Skips corrupt files. */
 async function readSavedAccounts(agent: string): Promise<readonly Account[]> {
   const names = await readdir(accountsFolder(agent)).catch((): string[] => []);
-  const texts = await Promise.all(
-    names
-      .slice(0, MAX_SAVED_ACCOUNTS)
-      .map((name) => readFile(join(accountsFolder(agent), name), 'utf8').catch(() => '')),
-  );
-  return texts.flatMap((text) => {
-    const record = ignoreErrors<unknown>(() => JSON.parse(text));
+  return names.slice(0, MAX_SAVED_ACCOUNTS).flatMap((name) => {
+    const file = join(accountsFolder(agent), name);
+    const record = ignoreErrors<unknown>(() => JSON.parse(readRegularTextFile(file)));
     const folder = ownString(record, 'folder');
     const transcripts = elementsOf(own(record, 'transcripts')).filter(isAbsolutePath);
     return isAbsolutePath(folder) ? { folder, transcripts } : [];

@@ -6,7 +6,7 @@ import { HookError } from './errors.js';
 
 /** @throws {@link HookError} `invalid-settings` if the text isn't valid TOML */
 export function parseToml(text: string): Readonly<Record<string, unknown>> {
-  const settings = ignoreErrors(() => parse(text.replace(/^\ufeff/, '')));
+  const settings = ignoreErrors(() => parse(text));
   if (settings === undefined) throw new HookError('invalid-settings', 'is not valid TOML');
   return settings;
 }

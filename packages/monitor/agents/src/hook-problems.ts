@@ -1,4 +1,4 @@
-import { readdir, readFile, realpath, stat } from 'node:fs/promises';
+import { readdir, realpath, stat } from 'node:fs/promises';
 import { basename, delimiter, isAbsolute, join } from 'node:path';
 
 import type {
@@ -9,6 +9,7 @@ import type {
   InstalledHook,
 } from '@aepkit/adapters/kit';
 import { ignoreErrors, own } from '@aepkit/utils';
+import { readRegularTextFile } from '@aepkit/utils/files';
 
 import { parseHookCommand } from './hook-command.js';
 import { asObject, readSettingsText } from './hook-entries.js';
@@ -218,7 +219,7 @@ async function readSwitches(paths: readonly string[]): Promise<ReadonlyMap<strin
   const contents = new Map<string, unknown>();
   for (const path of paths) {
     for (const file of await listSwitchFiles(path)) {
-      const text = await readFile(file, 'utf8').catch(() => '');
+      const text = ignoreErrors(() => readRegularTextFile(file)) ?? '';
       const settings = ignoreErrors(() => parseSettings(file, text));
       contents.set(file, settings);
     }

@@ -1,16 +1,18 @@
 // Records how to restore a settings file. Callers prefix errors with the file's path.
 import { createHash } from 'node:crypto';
-import { constants, readFileSync } from 'node:fs';
+import { constants } from 'node:fs';
 import { access, readdir } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 
 import { stateFolder } from '@aepkit/config/internal/folders';
 import { errorMessage, ignoreErrors } from '@aepkit/utils';
-import { makeFolder, replaceFile } from '@aepkit/utils/files';
+import { makeFolder, readRegularTextFile, replaceFile } from '@aepkit/utils/files';
 
 import { HookError } from './errors.js';
 
 export const RECORD_FILE = 'record.json';
+/** Holds two versions of a settings file of 1 MiB, in which JSON may have escaped every byte. */
+const MAX_RECORD_BYTES = 16 * 1024 ** 2;
 
 /** What an installation changed, so that uninstalling can restore the file exactly. */
 export interface InstallRecord {
@@ -33,7 +35,8 @@ export function recordFolder(agent: string, file: string): string {
 /** Returns the record in a {@link recordFolder}, or undefined if it is missing or damaged. */
 export function readRecord(folder: string): InstallRecord | undefined {
   const record = ignoreErrors(
-    () => JSON.parse(readFileSync(join(folder, RECORD_FILE), 'utf8')) as InstallRecord,
+    () =>
+      JSON.parse(readRegularTextFile(join(folder, RECORD_FILE), MAX_RECORD_BYTES)) as InstallRecord,
   );
   return typeof record?.after === 'string' ? record : undefined;
 }

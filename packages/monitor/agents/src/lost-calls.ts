@@ -1,8 +1,9 @@
-import { constants, readFileSync, writeFileSync } from 'node:fs';
-import { readFile, writeFile } from 'node:fs/promises';
+import { constants, writeFileSync } from 'node:fs';
+import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 
 import { ignoreErrors, isCount, serial } from '@aepkit/utils';
+import { readRegularTextFile } from '@aepkit/utils/files';
 
 const FILE_NAME = 'lost.json';
 /** The count resets after this long without a loss. */
@@ -21,7 +22,7 @@ export interface LostCalls {
 
 /** Returns a hook folder's lost calls, or undefined if there have been none for a week. */
 export function lostCalls(folder: string): LostCalls | undefined {
-  return parseLostCalls(ignoreErrors(() => readFileSync(join(folder, FILE_NAME), 'utf8')));
+  return parseLostCalls(ignoreErrors(() => readRegularTextFile(join(folder, FILE_NAME))));
 }
 
 function parseLostCalls(text = ''): LostCalls | undefined {
@@ -42,7 +43,7 @@ const enqueue = serial();
 export function countLostCalls(folder: string, count: number, reason: string): Promise<void> {
   const file = join(folder, FILE_NAME);
   return enqueue(async () => {
-    const previous = parseLostCalls(await readFile(file, 'utf8').catch(() => undefined));
+    const previous = parseLostCalls(ignoreErrors(() => readRegularTextFile(file)));
     const record: LostCalls = { count: count + (previous?.count ?? 0), time: Date.now(), reason };
     // O_TRUNC would release the preallocated space.
     const options = { flag: constants.O_WRONLY | constants.O_CREAT, mode: 0o600 };

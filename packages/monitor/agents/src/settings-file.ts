@@ -4,7 +4,14 @@ import { access, chown, readFile, rm, stat } from 'node:fs/promises';
 import { dirname } from 'node:path';
 
 import { errorMessage } from '@aepkit/utils';
-import { errorCode, makeFolder, replaceFile, resolveLinks, syncFolder } from '@aepkit/utils/files';
+import {
+  decodeTextFile,
+  errorCode,
+  makeFolder,
+  replaceFile,
+  resolveLinks,
+  syncFolder,
+} from '@aepkit/utils/files';
 import { createTwoFilesPatch, FILE_HEADERS_ONLY } from 'diff';
 
 import { HookError } from './errors.js';
@@ -23,8 +30,10 @@ export async function readSettings(path: string): Promise<string | undefined> {
     if (stats.size > MAX_SETTINGS_BYTES) {
       throw new Error(`it is larger than ${MAX_SETTINGS_BYTES} bytes`);
     }
-    // The text is written back later, so decode it losslessly. `ignoreBOM` keeps a byte order mark.
-    return new TextDecoder('utf-8', { fatal: true, ignoreBOM: true }).decode(await readFile(path));
+    const bytes = await readFile(path);
+    const text = decodeTextFile(bytes, 'it');
+    // The text is written back later, so it keeps the byte-order mark that decoding has dropped.
+    return Buffer.byteLength(text) < bytes.length ? `\ufeff${text}` : text;
   } catch (error) {
     if (errorCode(error) === 'ENOENT') return undefined;
     throw new HookError('unreadable', `cannot be read: ${errorMessage(error)}`, {

@@ -1,3 +1,4 @@
+import { isUtf8 } from 'node:buffer';
 import { constants } from 'node:fs';
 import { type FileHandle, open } from 'node:fs/promises';
 import { pipeline } from 'node:stream';
@@ -42,7 +43,7 @@ export async function* readTranscript(path: string, from = 0): AsyncGenerator<Tr
           line.add(chunk.subarray(start, end));
           lines.push(line.take());
         } else if (end > start) {
-          lines.push(chunk.toString('utf8', start, end));
+          lines.push(decodeLine(chunk.subarray(start, end)));
         }
         start = end + 1;
       }
@@ -55,6 +56,11 @@ export async function* readTranscript(path: string, from = 0): AsyncGenerator<Tr
   } finally {
     await file.close();
   }
+}
+
+/** A line that isn't UTF-8 becomes one that isn't JSON, which readers report as damaged. */
+function decodeLine(bytes: Buffer): string {
+  return isUtf8(bytes) ? bytes.toString() : '\ufffd';
 }
 
 /** All chunks share one buffer: each is valid until the next one is read. */
@@ -132,7 +138,9 @@ export class PartialLine {
 
   /** Returns the line, or an empty string if it is too long, and starts the next one. */
   take(): string {
-    const text = this.bytes > MAX_LINE_BYTES ? '' : this.#buffer?.toString('utf8', 0, this.bytes);
+    const bytes = this.bytes > MAX_LINE_BYTES ? undefined : this.#buffer?.subarray(0, this.bytes);
+    // Truncating a string may have split a character.
+    const text = this.#scan === undefined ? bytes && decodeLine(bytes) : bytes?.toString();
     this.#scan = undefined;
     this.bytes = 0;
     return text ?? '';

@@ -4,8 +4,8 @@ import { basename, dirname, join, parse, relative, sep } from 'node:path';
 
 import { ADAPTERS } from '@aepkit/adapters';
 import type { SubagentFiles, TranscriptFormat } from '@aepkit/adapters/kit';
-import { countJsonValues } from '@aepkit/utils';
-import { errorCode } from '@aepkit/utils/files';
+import { countJsonValues, ignoreErrors, parseJsonQuotingLongIds } from '@aepkit/utils';
+import { decodeTextFile, errorCode, readRegularTextFile } from '@aepkit/utils/files';
 
 import { findAccounts } from './accounts.js';
 import { readTranscript, shortenLine, type TranscriptLines } from './transcript-lines.js';
@@ -178,7 +178,7 @@ export async function readCwd({ agent, path }: Transcript): Promise<string | und
   const file =
     name === undefined ? undefined : await statTranscript(agent, join(dirname(path), name));
   if (file === undefined || file.bytes > MAX_PATH_BYTES) return undefined;
-  const text = await readFile(file.path, 'utf8').catch(() => '');
+  const text = ignoreErrors(() => readRegularTextFile(file.path)) ?? '';
   const cwd = text.trim();
   return cwd === '' ? undefined : cwd;
 }
@@ -372,9 +372,9 @@ async function readSiblingDocuments(path: string): Promise<readonly unknown[]> {
       throw new RangeError(`the session has more than ${MAX_DOCUMENT_BYTES} bytes`);
     }
     if (!stats.isFile()) continue;
-    const text = await readFile(file, 'utf8');
+    const text = decodeTextFile(await readFile(file), name);
     values += countJsonValues(text, { maxValues: MAX_DOCUMENT_VALUES - values });
-    documents.push(JSON.parse(text));
+    documents.push(parseJsonQuotingLongIds(text));
   }
   return documents;
 }

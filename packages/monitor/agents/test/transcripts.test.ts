@@ -220,3 +220,9 @@ it('allocates for the lines that a file has, not for the longest line allowed', 
   expect(bytes).toBeGreaterThan(0);
   expect(bytes).toBeLessThan(text.length / 2);
 });
+
+it("a line that isn't UTF-8 is no longer JSON, and costs no other line", async () => {
+  await using dir = await tempDir();
+  writeFileSync(dir.file('a.jsonl'), '"caf\xe9"\n"caf\xc3\xa9"\n', 'latin1');
+  expect((await linesOf(dir.file('a.jsonl'))).lines).toEqual(['\ufffd', '"café"']);
+});

@@ -4,7 +4,7 @@ import {
   ignoreErrors,
   type JsonLimits,
   type JsonValue,
-  tryParseJson,
+  parseJsonQuotingLongIds,
 } from '@aepkit/utils';
 
 import { AdapterError } from './errors.js';
@@ -19,9 +19,6 @@ const OMITTED = '"[OMITTED:too-large]"';
 /** How a parsed payload differs from what the agent sent. */
 type Damage = 'oversized' | 'repaired';
 const damages = new WeakMap<object, Damage>();
-
-/** Matches a number with an exponent or 16 or more digits. Other text can skip the slow reviver. */
-const MAYBE_LARGE_NUMBER = /[[:,]\s*-?\d(?:\d{15}|[\d.]*[eE])/;
 
 /**
  * Parses a hook payload leniently.
@@ -51,9 +48,10 @@ export function parsePayload(payload: string | Uint8Array): unknown {
   }
 
   // Discard parser errors, because they quote the payload.
-  const intactValue = ignoreErrors(() => parse(json));
+  const intactValue = ignoreErrors(() => parseJsonQuotingLongIds(json));
   // Valid JSON has tabs and line breaks only between values, so replacing them with spaces is safe.
-  const repair = (): unknown => parse(closeTruncatedJson(json.replace(/\p{Cc}/gu, ' ')));
+  const repair = (): unknown =>
+    parseJsonQuotingLongIds(closeTruncatedJson(json.replace(/\p{Cc}/gu, ' ')));
   const value = intactValue === undefined ? ignoreErrors(repair) : intactValue;
   if (value === undefined) throw new AdapterError('invalid-payload', '$', 'must be JSON');
   if (value instanceof Object && (isOversized || intactValue === undefined)) {
@@ -64,7 +62,7 @@ export function parsePayload(payload: string | Uint8Array): unknown {
 
 /** Parses JSON embedded in a string, or returns undefined if it's invalid or too large. */
 export function parseEmbedded(text: string): JsonValue | undefined {
-  return tryParseJson(text, PAYLOAD_LIMITS);
+  return isWithinLimits(text) ? ignoreErrors(() => parseJsonQuotingLongIds(text)) : undefined;
 }
 
 /** Returns how {@link parsePayload} had to alter a payload, if at all. */
@@ -132,16 +130,6 @@ function decode(bytes: Uint8Array): string {
   return new TextDecoder(isUtf16 ? 'utf-16le' : 'utf-8').decode(bytes);
 }
 
-function parse(text: string): unknown {
-  if (!MAYBE_LARGE_NUMBER.test(text)) return JSON.parse(text);
-  // `context.source` is the number's source text. Older engines don't provide it, and so round.
-  return JSON.parse(
-    text,
-    (_name: string, value: unknown, context?: { readonly source?: string }) =>
-      typeof value === 'number' && losesDigits(value, context?.source) ? context?.source : value,
-  );
-}
-
 /** Trims JSON to its last complete value, and closes any open arrays and objects. */
 function closeTruncatedJson(text: string): string {
   const closers: string[] = [];
@@ -156,13 +144,4 @@ function closeTruncatedJson(text: string): string {
     end = character === ',' ? offset : offset + 1;
   }
   return text.slice(0, end) + closers.reverse().join('');
-}
-
-/**
- * Returns whether a number would overflow, or is an integer that would be rounded. Numbers with a
- * fraction or exponent aren't ids, so rounding them is fine.
- */
-function losesDigits(value: number, source: string | undefined): boolean {
-  if (source === undefined || Math.abs(value) <= Number.MAX_SAFE_INTEGER) return false;
-  return !Number.isFinite(value) || (/^-?\d+$/.test(source) && String(value) !== source);
 }

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 
 import { parsePayload } from '../../src/kit/index.js';
+import { parseEmbedded } from '../../src/kit/parse-payload.js';
 
 const bytes = (text: string, encoding: BufferEncoding = 'latin1'): Uint8Array =>
   Buffer.from(text, encoding);
@@ -42,4 +43,8 @@ describe('parsePayload', () => {
       expect(names).toEqual(whole.slice(0, names.length));
     }
   });
+});
+
+it('parseEmbedded keeps the digits of a long id', () => {
+  expect(parseEmbedded('{"id":1497549923779084301}')).toEqual({ id: '1497549923779084301' });
 });

@@ -8,7 +8,7 @@ import {
   type UserEnvironment,
 } from '@aepkit/config/internal/folders';
 import { isNonEmptyString } from '@aepkit/utils';
-import { resolveHookFolder } from '@aepkit/utils/files';
+import { expandHome, resolveHookFolder } from '@aepkit/utils/files';
 
 import { isInFolder, isSamePath } from './spellings.js';
 
@@ -22,7 +22,8 @@ export function hookFolder(
   data?: string,
   environment: UserEnvironment = userEnvironment(),
 ): string {
-  const isDefault = !data || isSamePath(data, dataFolder(environment));
+  const isDefault =
+    !data || isSamePath(expandHome(data, environment.home), dataFolder(environment));
   return resolveHookFolder(isDefault ? undefined : data, environment.home);
 }
 
@@ -34,7 +35,7 @@ export function hookFolder(
 export function spoolFolder(environment: UserEnvironment = userEnvironment()): string | undefined {
   const { platform, env, home } = environment;
   if (env.AEP_SPOOL === 'off') return undefined;
-  if (isNonEmptyString(env.AEP_SPOOL)) return env.AEP_SPOOL;
+  if (isNonEmptyString(env.AEP_SPOOL)) return expandHome(env.AEP_SPOOL, home);
   if (platform === 'win32' || platform === 'darwin') return join(dataFolder(environment), 'spool');
   return join(stateFolder({ env: { XDG_STATE_HOME: env.XDG_STATE_HOME }, home }), 'spool');
 }

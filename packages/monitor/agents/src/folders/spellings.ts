@@ -2,7 +2,7 @@
 import { homedir } from 'node:os';
 import { join, relative, resolve } from 'node:path';
 
-import { realPath } from '@aepkit/utils/files';
+import { expandHome, realPath } from '@aepkit/utils/files';
 
 /**
  * Normalizes a path for comparison: accents can be composed or decomposed, macOS and Windows
@@ -39,7 +39,7 @@ export function withTilde(path: string): string {
 
 /** Returns the absolute form of a path that a user typed. `~` is the home folder. */
 export function expandPath(path: string): string {
-  return resolve(isInFolder(path, '~') ? join(homedir(), path.slice(1)) : path);
+  return resolve(expandHome(path));
 }
 
 /**

@@ -1,6 +1,7 @@
 // Reads settings from the agent's environment. They're the same variables as the monitor's, but
 // loading `@aepkit/config` would keep the agent waiting.
 import { splitPatterns } from '@aepkit/config/internal/redaction';
+import { expandHome } from '@aepkit/utils/files';
 
 import type { CaptureSettings } from './protocol/capture-options.js';
 
@@ -44,10 +45,10 @@ export function readCaptureSettings(env: Environment): CaptureSettings {
     capture: env.AEP_CAPTURE ?? 'default',
     'capture-category': splitList(env.AEP_CAPTURE_CATEGORY),
     'redact-env': splitList(env.AEP_REDACT_ENV),
-    'redact-file': env.AEP_REDACT_FILE,
+    'redact-file': env.AEP_REDACT_FILE && expandHome(env.AEP_REDACT_FILE),
     'redact-prefix': splitList(env.AEP_REDACT_PREFIX),
     'redact-pattern': splitPatterns(env.AEP_REDACT_PATTERN ?? ''),
-    'redact-home': splitList(env.AEP_REDACT_HOME),
+    'redact-home': splitList(env.AEP_REDACT_HOME).map((path) => expandHome(path)),
     'redact-pii': !['false', '0', 'no', 'off'].includes((env.AEP_REDACT_PII ?? '').toLowerCase()),
   };
 }

@@ -75,15 +75,15 @@ export function isHiddenInHome(path: string): boolean {
 }
 
 /** Returns what the user lets agents read, ignoring a data folder that the agent could forge. */
-export async function readAgentScope(context: MonitorContext): Promise<Scope> {
+export function readAgentScope(context: MonitorContext): Scope {
   const { data } = context.settings();
   const isForgeable = findRunningAgent() !== undefined && !isUserOnlyPath(context, data);
-  return isForgeable ? 'project' : await readScope(data);
+  return isForgeable ? 'project' : readScope(data);
 }
 
 /** Returns the sessions that an agent may read, or undefined if a person is running the command. */
 export async function findSelection(context: MonitorContext): Promise<Selection | undefined> {
   if (findRunningAgent() === undefined) return undefined;
-  const isAll = (await readAgentScope(context)) === 'all';
+  const isAll = readAgentScope(context) === 'all';
   return isAll ? ALL_PROJECTS : await selectProject(agentFolder(context));
 }

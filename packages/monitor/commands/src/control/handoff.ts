@@ -1,6 +1,6 @@
 // `aep resume --in`: shows the handoff, and starts the other agent once the user confirms.
 import { once } from 'node:events';
-import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
+import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
@@ -9,6 +9,7 @@ import { startProgram } from '@aepkit/agents/installation/programs';
 import { CliError, EXIT, oneLine } from '@aepkit/commands';
 import type { Session } from '@aepkit/model/api';
 import { quoteWord } from '@aepkit/utils';
+import { readTextFile } from '@aepkit/utils/files';
 
 import type { HistoryClient } from '../client/history-client.js';
 import type { MonitorContext } from '../context.js';
@@ -102,7 +103,7 @@ async function openInEditor(context: MonitorContext, text: string): Promise<stri
     const options = { env: context.env, keepsEnv: true, shell: true, stdio: 'inherit' } as const;
     const child = startProgram(`${editor} ${quoteWord(file)}`, [], options);
     await once(child, 'exit');
-    if (child.exitCode === 0) return (await readFile(file, 'utf8')).trim();
+    if (child.exitCode === 0) return readTextFile(file).trim();
     context.say('The editor failed, so the handoff is unchanged.');
     return text;
   } finally {

@@ -114,6 +114,10 @@ function readAnswer({ option, text, values }: RespondFlags): JsonObject {
     throw new UsageError('add your answer: --option, --text or --values');
   }
   const form = values === undefined ? undefined : jsonObjectFlag('values', values);
+  // Agents read a form's number as a double, so they would get another one.
+  if (Object.values<unknown>(form ?? {}).some((value) => typeof value === 'bigint')) {
+    throw new UsageError('--values has a number that would be rounded. For a text field, quote it');
+  }
   return defined({ option, text, values: form });
 }
 

@@ -1,7 +1,6 @@
 import type { CommandOutcome } from '@aepkit/client/control';
-import { formatJson } from '@aepkit/commands';
 import type { AepEvent } from '@aepkit/envelope';
-import { ownString } from '@aepkit/utils';
+import { ownString, stringifyExactJson } from '@aepkit/utils';
 
 /** Keyed by the phase that an Event reports, or else by its type. */
 const RESULT_MESSAGES = new Map([
@@ -22,5 +21,5 @@ export function outcomeJson(
   session: string,
   { type, ...rest }: CommandOutcome,
 ): string {
-  return formatJson({ command: id, session, result: type, ...rest });
+  return stringifyExactJson({ command: id, session, result: type, ...rest });
 }

@@ -1,9 +1,10 @@
 import { randomUUID } from 'node:crypto';
-import { text as readText } from 'node:stream/consumers';
+import { buffer } from 'node:stream/consumers';
 
 import { CliError, escapeText, EXIT, type FlagsOf, URL_FLAG, UsageError } from '@aepkit/commands';
 import type { Reply, ReplyObstacle } from '@aepkit/model/api';
 import { delay, systemTimers } from '@aepkit/utils';
+import { decodeTextFile } from '@aepkit/utils/files';
 import { Command } from '@commander-js/extra-typings';
 
 import { HistoryClient } from '../client/history-client.js';
@@ -89,7 +90,8 @@ async function readReply(
   if (hasText === isWithdrawing) {
     throw new UsageError('pass either the text of your reply or --take-back');
   }
-  return words.join(' ') === '-' ? await readText(context.stdin) : words.join(' ');
+  const text = words.join(' ');
+  return text === '-' ? decodeTextFile(await buffer(context.stdin), 'standard input') : text;
 }
 
 async function waitForDelivery(history: HistoryClient, sessionId: number, id: string) {

@@ -13,7 +13,7 @@ import {
 import { findRule, HAS_DETOURS, keepWordOrder, type Preview } from '@aepkit/model/preview';
 import type { Choice } from '@aepkit/taxonomy';
 import { parseChoices } from '@aepkit/taxonomy/internal';
-import { elementsOf, own, ownString, quoteWord } from '@aepkit/utils';
+import { elementsOf, own, ownString, quoteWord, stringifyExactJson } from '@aepkit/utils';
 
 import {
   describeOnlyFile,
@@ -140,7 +140,7 @@ function permissionLines(prompt: string, tool: string | undefined, card: Card): 
 
 function contextLines(data: NonNullable<AepEvent['data']>): string[] {
   if (data.context === undefined) return [];
-  const context = escapeText(JSON.stringify(data.context));
+  const context = escapeText(stringifyExactJson(data.context));
   return [
     quote(data.kind === 'permission' ? keepWordOrder(context) : clip(context, MAX_CONTEXT_COLUMNS)),
   ];

@@ -5,7 +5,7 @@ import type { Endpoint } from '@aepkit/commands';
 import { type Deliver, storedEvents } from '@aepkit/commands/control';
 import { type AepEvent, dedupeKey, type JsonObject, type WireEvent } from '@aepkit/envelope';
 import type { SessionRequest } from '@aepkit/model/api';
-import { coalesced, isObject, own, ownString } from '@aepkit/utils';
+import { coalesced, isObject, own, ownString, parseExactJson } from '@aepkit/utils';
 
 import { connect, RequestError } from '../client/api.js';
 import type { MonitorContext } from '../context.js';
@@ -168,7 +168,7 @@ class MonitorRequests implements Requests {
       const input = { sessionId, id };
       const { body } = await this.#api.send('GET /api/sessions/{sessionId}/events/{id}', input);
       const json = body.toString();
-      return { json, event: JSON.parse(json) as AepEvent };
+      return { json, event: parseExactJson(json) as AepEvent };
     } catch (error) {
       if (error instanceof RequestError && error.cause.status === 404) return undefined;
       throw error;

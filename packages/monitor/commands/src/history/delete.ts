@@ -5,11 +5,13 @@ import {
   type Endpoint,
   findEndpoint,
   type FlagsOf,
+  formatTime,
   pastTime,
   UsageError,
 } from '@aepkit/commands';
 import type { Deleted, Session } from '@aepkit/model/api';
 import { defined, formatCount } from '@aepkit/utils';
+import { InvalidArgumentError } from '@commander-js/extra-typings';
 
 import { connect, type ConnectOptions } from '../client/api.js';
 import { HistoryClient } from '../client/history-client.js';
@@ -42,12 +44,21 @@ export function deleteCommand(context: MonitorContext) {
     .option(
       '--before <time>',
       'All sessions with no activity since this time: 2026-01-31, or 90d',
-      pastTime,
+      parseBefore,
     )
     .option('--yes', "Don't ask for confirmation")
     .addHelpText('after', '\nExample: aep history delete --folder ~/code/shop --before 30d');
   command.action((ids, flags) => deleteSessions(context, ids, flags));
   return command;
+}
+
+/** In the morning, `23:00` probably means yesterday, and every session is before tonight. */
+function parseBefore(text: string): number {
+  const time = pastTime(text);
+  if (!/^\d\d:/.test(text) || time <= Date.now()) return time;
+  throw new InvalidArgumentError(
+    `That time is still to come. Add its day, as in "yesterday ${text}".`,
+  );
 }
 
 export function pruneCommand(context: MonitorContext) {
@@ -95,7 +106,7 @@ async function deleteSessions(
   const history = new HistoryClient(context, { url: endpoint.url });
   const sessions = await selectSessions(history, ids, flags);
   if (flags.yes !== true && sessions.length > 0) {
-    await confirmDeletion(context, sessions, history.now);
+    await confirmDeletion(context, sessions, flags, history.now);
   }
 
   const sessionIds = sessions.map(({ sessionId }) => sessionId);
@@ -133,12 +144,17 @@ async function selectSessions(
 async function confirmDeletion(
   context: MonitorContext,
   sessions: readonly Session[],
+  { since, before }: DeleteFlags,
   now: number,
 ): Promise<void> {
   const { lines } = await sessionTable(context, sessions.slice(0, MAX_SHOWN), { now });
   for (const line of lines) context.stderr.write(`${line}\n`);
   if (sessions.length > MAX_SHOWN) context.say(`… and ${sessions.length - MAX_SHOWN} more`);
-  const question = `Permanently delete ${formatCount(sessions.length, 'session')}?`;
+  const period = [
+    ...(since === undefined ? [] : [` started since ${formatTime(since)}`]),
+    ...(before === undefined ? [] : [` with no activity since ${formatTime(before)}`]),
+  ].join(',');
+  const question = `Permanently delete ${formatCount(sessions.length, 'session')}${period}?`;
   if (!(await confirm(context, question))) throw new CliError('nothing was deleted');
 }
 

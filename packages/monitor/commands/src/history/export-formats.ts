@@ -3,6 +3,7 @@ import { toCloudEvent } from '@aepkit/cloudevents';
 import { type AepEvent, type Capture, sessionKey, type WireEvent } from '@aepkit/envelope';
 import { encodeLogs, encodeTraces, type Span, toLogRecord } from '@aepkit/monitor-plugins/otlp';
 import { SessionSpans } from '@aepkit/monitor-plugins/otlp/genai';
+import { parseExactJson, parseJsonQuotingLongIds } from '@aepkit/utils';
 
 import type { MonitorContext } from '../context.js';
 
@@ -18,7 +19,9 @@ export function createFormatter(
   if (format === 'cloudevents') return createCloudEventFormatter(context);
   if (format === 'otlp-traces') return createTraceFormatter();
   return (events) => {
-    const records = events.map(({ event }) => toLogRecord(event, { maxCapture: ceiling }));
+    const records = events.map(({ json }) =>
+      toLogRecord(parseExactJson(json) as AepEvent, { maxCapture: ceiling }),
+    );
     return [new TextDecoder().decode(encodeLogs(records, 'json'))];
   };
 }
@@ -43,7 +46,7 @@ function createTraceFormatter(): Formatter {
   }
 
   return (events) => {
-    const spans = events.flatMap(({ event }) => toSpans(event));
+    const spans = events.flatMap(({ json }) => toSpans(parseJsonQuotingLongIds(json) as AepEvent));
     return spans.length === 0 ? [] : [new TextDecoder().decode(encodeTraces(spans, 'json'))];
   };
 }

@@ -6,7 +6,7 @@ import { CliError, EXIT } from '@aepkit/commands';
 import { MAX_LINE_BYTES } from '@aepkit/commands/events';
 import type { Line } from '@aepkit/commands/logs';
 import { EnvelopeError } from '@aepkit/envelope';
-import { decodeUtf8 } from '@aepkit/envelope/internal';
+import { decodeUtf8, describeLineError } from '@aepkit/envelope/internal';
 import { type BufferedLine, errorMessage, LineBuffer } from '@aepkit/utils';
 
 import type { MonitorContext } from '../context.js';
@@ -24,8 +24,7 @@ type LineSpan = Pick<Extract<Line, { type: 'event' }>, 'file' | 'line' | 'start'
 
 /**
  * Yields the Events in a file of CloudEvents, or in standard input for `-`. Each line is a
- * CloudEvent or a batch, unless the first line is a lone opening bracket: then the whole file is
- * one pretty-printed value.
+ * CloudEvent or a batch.
  */
 export async function* readCloudEvents(
   context: MonitorContext,
@@ -45,14 +44,11 @@ async function* readValues(
   { signal }: CloudEventOptions,
 ): AsyncGenerator<BufferedLine> {
   const lineBuffer = new LineBuffer(MAX_LINE_BYTES);
-  let prefix = '';
   try {
     const input = addAbortSignal(signal, file === '-' ? context.stdin : createReadStream(file));
     for await (const chunk of input as AsyncIterable<Buffer>) {
-      prefix += chunk.toString('latin1', 0, '[\r\n'.length - prefix.length);
-      const isIndented = /^[[{]\r?\n/.test(prefix);
       let start = 0;
-      for (let end = chunk.indexOf(LF); !isIndented && end >= 0; end = chunk.indexOf(LF, start)) {
+      for (let end = chunk.indexOf(LF); end >= 0; end = chunk.indexOf(LF, start)) {
         yield lineBuffer.finish(chunk.subarray(start, end));
         start = end + 1;
       }
@@ -106,5 +102,6 @@ function toInvalidLine(error: unknown, span: LineSpan): Line {
     };
   }
   if (!(error instanceof EnvelopeError)) throw error;
-  return { ...span, type: 'invalid', code: error.code, path: error.path, detail: error.message };
+  const detail = describeLineError(error);
+  return { ...span, type: 'invalid', code: error.code, path: error.path, detail };
 }

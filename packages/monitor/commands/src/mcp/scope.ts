@@ -2,11 +2,10 @@
 //
 // The scope is kept in the data folder rather than in a flag, variable or setting, because a
 // project can bring its own MCP settings and an agent can edit those.
-import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 
 import { ignoreErrors, ownString } from '@aepkit/utils';
-import { makeFolder, replaceFile } from '@aepkit/utils/files';
+import { makeFolder, readRegularTextFile, replaceFile } from '@aepkit/utils/files';
 
 /** Whether an agent can search only its own project's sessions, or all of them. */
 export type Scope = 'project' | 'all';
@@ -14,9 +13,9 @@ export type Scope = 'project' | 'all';
 const FILE = 'mcp.json';
 
 /** Returns a data folder's scope, which is `project` unless the file clearly says `all`. */
-export async function readScope(data: string): Promise<Scope> {
-  const text = await readFile(join(data, FILE), 'utf8').catch(() => '');
-  return ignoreErrors(() => ownString(JSON.parse(text), 'scope')) === 'all' ? 'all' : 'project';
+export function readScope(data: string): Scope {
+  const saved = ignoreErrors<unknown>(() => JSON.parse(readRegularTextFile(join(data, FILE))));
+  return ownString(saved, 'scope') === 'all' ? 'all' : 'project';
 }
 
 /** Saves the scope. It also applies to servers that are already running. */

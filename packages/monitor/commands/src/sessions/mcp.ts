@@ -33,7 +33,7 @@ export function mcpCommand(context: MonitorContext) {
       serveHistory({
         client,
         folder: agentFolder(context),
-        readScope: () => readAgentScope(context),
+        readScope: () => Promise.resolve(readAgentScope(context)),
         version: context.app.version,
       });
     });
@@ -47,7 +47,7 @@ export function mcpCommand(context: MonitorContext) {
       const { data } = context.settings();
       if (scope !== undefined) await saveScope(data, scope);
       await context.print(
-        (await readScope(data)) === 'all'
+        readScope(data) === 'all'
           ? 'all: agents can search the sessions of all your projects'
           : 'project: an agent can search only the sessions of its own project',
       );

@@ -12,6 +12,7 @@ import { stopServer } from '@aepkit/history/storage/running-server';
 import { listPrivateTerminals } from '@aepkit/monitor-plugins/live/launch';
 import { removeTunnel } from '@aepkit/monitor-plugins/tailscale';
 import { errorMessage } from '@aepkit/utils';
+import { expandHome } from '@aepkit/utils/files';
 import { Command } from '@commander-js/extra-typings';
 
 import type { MonitorContext } from '../context.js';
@@ -102,7 +103,7 @@ function describeLeftovers(
     ? 'has files that may not belong to aepkit'
     : 'history or settings. Delete it if you no longer need it';
   const customPaths = [context.env.AEP_CONFIG, context.env.AEP_STATE, context.env.AEP_SPOOL]
-    .filter((path) => path !== undefined)
+    .map((path = '') => expandHome(path))
     .filter((path) => isAbsolute(path) && existsSync(path));
   return [
     ...dataPaths.filter((path) => existsSync(path)).map((path) => `${path}: ${reason}`),

@@ -1,7 +1,7 @@
-import { formatJson } from '@aepkit/commands';
 import { parseEvent } from '@aepkit/envelope';
 import { parseJson } from '@aepkit/envelope/internal';
 import { buildWire } from '@aepkit/testkit';
+import { stringifyExactJson } from '@aepkit/utils';
 import { describe, expect, it } from 'vitest';
 
 import { outcomeJson } from '../../src/control/outcome-text.js';
@@ -25,6 +25,6 @@ describe('output with --json', () => {
 
   it('output with --json has a roster entry with all digits of large integers', () => {
     const entry = `{"session":"s1","control":{"accepts":[],"ack_window_ms":${BIG}},"emits":[1.5,-${BIG},null]}`;
-    expect(formatJson(parseJson(entry, { bigints: true }) as object)).toBe(entry);
+    expect(stringifyExactJson(parseJson(entry, { bigints: true }))).toBe(entry);
   });
 });

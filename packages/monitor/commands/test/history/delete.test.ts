@@ -1,5 +1,5 @@
 import { tempDir } from '@aepkit/testkit';
-import { expect, it } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 
 import { fakeApi } from '../fake-api.js';
 import { aepIn } from '../support.js';
@@ -17,4 +17,15 @@ it('deleting by a filter waits until an upgrade has listed every session', async
   const { stderr } = await aepIn(home.path).run(args);
   expect(stderr).toContain('Waiting');
   expect(api.writes).toEqual([{ route: 'POST /api/delete', body: { sessionIds: [1, 2] } }]);
+});
+
+it('--before refuses a time of day that is still to come, but not one that has passed', async () => {
+  await using home = await tempDir();
+  const clock = vi.spyOn(Date, 'now').mockReturnValue(new Date(2027, 0, 8, 9).getTime());
+  onTestFinished(() => clock.mockRestore());
+  await using api = await fakeApi({ 'GET /api/sessions': () => ({ sessions: [] }) });
+  const run = (time: string) =>
+    aepIn(home.path).run(['history', 'delete', '--before', time, '--url', api.url]);
+  expect((await run('23:00')).stderr).toContain('"yesterday 23:00"');
+  expect((await run('08:00')).code).toBe(0);
 });

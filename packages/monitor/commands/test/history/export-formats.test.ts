@@ -57,7 +57,7 @@ it('[G-017] aep history export lowers an Event before it becomes a CloudEvent', 
 it('aep history import restores exported CloudEvents from lines and batches, and reports the rest', async () => {
   const [first, ...others] = (await exportAs('cloudevents')).trim().split('\n');
   writeFileSync(dir.file('lines'), `${first}\n\n{"type":"com.shop.paid"}\n{broken`);
-  writeFileSync(dir.file('batch'), JSON.stringify(JSON.parse(`[${others.join()}]`), null, 2));
+  writeFileSync(dir.file('batch'), `\uFEFF[${others.join()}]\r\n`);
   const monitor = await startMonitor({ port: 0, data: dir.file('target'), spool: 'off' });
   onTestFinished(() => monitor.close());
 
@@ -69,7 +69,7 @@ it('aep history import restores exported CloudEvents from lines and batches, and
     dir.file('lines'),
     dir.file('batch'),
   );
-  expect(stderr).toMatch(/lines:4: [^]*skipped 1 CloudEvent [^]*3 Events accepted/);
+  expect(stderr).toMatch(/lines:4: .*on each line[^]*skipped 1 CloudEvent [^]*3 Events accepted/);
   expect(code).toBe(1);
 
   const { stdout } = await aep('history', 'export', '--data', dir.file('target'));

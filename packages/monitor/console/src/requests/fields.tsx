@@ -1,6 +1,6 @@
 // Shows a request's form one field at a time. The payload comes from the agent and is untrusted.
 import type { Block } from '@aepkit/model/preview';
-import { ownString } from '@aepkit/utils';
+import { losesDigits, ownString } from '@aepkit/utils';
 import type { ComponentChildren } from 'preact';
 import { useState } from 'preact/hooks';
 
@@ -111,7 +111,20 @@ function Inputs({ field, blocks }: { field: Item; blocks: readonly Block[] }) {
   }
   // The monitor checks `min` and `max`, and the card shows its error.
   if (type === 'number') {
-    return <input class="field" name={name} type="number" step="any" aria-label={label} />;
+    return (
+      <input
+        class="field"
+        name={name}
+        type="number"
+        step="any"
+        aria-label={label}
+        onInput={({ currentTarget: input }) =>
+          input.setCustomValidity(
+            losesDigits(input.value) ? 'This number is too long to send exactly.' : '',
+          )
+        }
+      />
+    );
   }
   if (readItems(field.choices).length > 0) return <Choices field={field} blocks={blocks} />;
   return <input class="field" name={name} autoComplete="off" aria-label={label} />;

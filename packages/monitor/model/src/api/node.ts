@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import type { IncomingHttpHeaders, IncomingMessage } from 'node:http';
 
 import { isLoopbackHost } from '@aepkit/access/internal';
-import { LineBuffer, parseBoundedJson } from '@aepkit/utils';
+import { countJsonValues, LineBuffer, parseJsonQuotingLongIds } from '@aepkit/utils';
 
 import type { FetchInit, FetchResponse } from './client/client.js';
 
@@ -17,6 +17,7 @@ const TIMEOUT_MS = 30_000;
 export interface BufferedResponse extends FetchResponse {
   readonly headers: IncomingHttpHeaders;
   readonly body: Buffer;
+  json(): Promise<unknown>;
 }
 
 export interface NodeFetchInit extends FetchInit {
@@ -50,12 +51,14 @@ export async function nodeFetch(address: string, init: NodeFetchInit): Promise<B
   request.end(init.body);
   const [response] = (await once(request, 'response')) as [IncomingMessage];
   const body = await readBody(response);
-  return {
-    status: response.statusCode ?? 500,
-    headers: response.headers,
-    body,
-    json: () => Promise.resolve(body.toString()).then((text) => parseBoundedJson(text, LIMITS)),
-  };
+  // Whoever reads the text is about to parse it.
+  const text = () =>
+    Promise.resolve(body.toString()).then((json) => {
+      countJsonValues(json, LIMITS);
+      return json;
+    });
+  const json = () => text().then(parseJsonQuotingLongIds);
+  return { status: response.statusCode ?? 500, headers: response.headers, body, text, json };
 }
 
 async function readBody(response: AsyncIterable<Buffer>): Promise<Buffer> {

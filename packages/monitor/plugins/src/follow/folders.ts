@@ -1,6 +1,5 @@
 import { stat } from 'node:fs/promises';
-import { homedir } from 'node:os';
-import { isAbsolute, join, resolve } from 'node:path';
+import { isAbsolute, resolve } from 'node:path';
 
 import { type Finding, ok, warning } from '@aepkit/plugin/doctor';
 
@@ -13,7 +12,6 @@ const OTHERS_WRITE = 0o002;
  */
 export function resolveFolders(setting: readonly string[]): string[] {
   const folders = setting.map((path) => {
-    if (path.startsWith('~/')) return join(homedir(), path.slice(2));
     if (isAbsolute(path)) return resolve(path);
     throw new Error(`follow must be an absolute path, such as ${resolve(path)}`);
   });

@@ -9,6 +9,7 @@ export const followPlugin = definePlugin({
   name: 'follow',
   settings: {
     follow: list({
+      path: true,
       help: 'Absolute paths of folders with JSONL Event logs. The monitor ingests new lines as they are written.',
     }),
   },

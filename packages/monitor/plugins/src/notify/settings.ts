@@ -56,6 +56,7 @@ export const settings = {
     help: 'The secret used to sign webhook requests.',
   }),
   'notify-command': list({
+    path: 'first',
     ...LIVE,
     help: 'A program and its arguments to run for each notification, which it reads as JSON from standard input.',
   }),

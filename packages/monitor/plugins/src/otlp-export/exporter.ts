@@ -1,10 +1,11 @@
 import { isFromTraces } from '@aepkit/adapters/kit';
-import { captureOf, timeMs, type WireEvent } from '@aepkit/envelope';
+import { type AepEvent, captureOf, timeMs, type WireEvent } from '@aepkit/envelope';
 import type { History, StoredEvent } from '@aepkit/history';
 import { Forwarder, type Outgoing, sentCheckpoint } from '@aepkit/history/storage/forwarder';
 import type { OtlpExportState } from '@aepkit/model/api';
 import type { Logger } from '@aepkit/plugin';
 import { CLAIM_TYPE, gateTrusted } from '@aepkit/taxonomy/internal';
+import { parseExactJson } from '@aepkit/utils';
 
 import { encodeLogs, encodeTraces, toLogRecord } from '../otlp/index.js';
 import { OtlpClient } from './otlp-client.js';
@@ -115,7 +116,9 @@ export class Exporter {
     if (signal === 'traces') {
       await this.#client.send(await this.#spans.find(batch, through), encodeTraces);
     } else {
-      const records = batch.map(({ wire }) => toLogRecord(wire.event, { maxCapture }));
+      const records = batch.map(({ wire }) =>
+        toLogRecord(parseExactJson(wire.json) as AepEvent, { maxCapture }),
+      );
       await this.#client.send(records, encodeLogs);
     }
     await this.#deps.history.setCheckpoint(this.#checkpoint, through);

@@ -2,7 +2,7 @@ import { type AepEvent, type Capture, sessionKey } from '@aepkit/envelope';
 import type { History } from '@aepkit/history';
 import type { Outgoing } from '@aepkit/history/storage/forwarder';
 import { gateTrusted } from '@aepkit/taxonomy/internal';
-import { BoundedMap, fitToHeap } from '@aepkit/utils';
+import { BoundedMap, fitToHeap, parseJsonQuotingLongIds } from '@aepkit/utils';
 import { Slices } from '@aepkit/utils/slices';
 
 import { SessionSpans } from '../otlp/genai.js';
@@ -71,7 +71,9 @@ export class SpanFinder {
     for await (const stored of this.#history.events({ source, session })) {
       await this.#slices.next();
       if (stored.offset > through || !state.isNext(stored.event)) continue;
-      const endedSpans = state.add(gateTrusted(stored, this.#ceiling).event);
+      const endedSpans = state.add(
+        parseJsonQuotingLongIds(gateTrusted(stored, this.#ceiling).json) as AepEvent,
+      );
       if (offsets.has(stored.offset)) spans.push(...endedSpans);
     }
     return { state, spans };
@@ -86,7 +88,7 @@ function groupBySession(batch: readonly Outgoing[]): Map<string, SessionBatch> {
     if (session === undefined || seq === undefined) continue;
     const key = sessionKey({ source, session });
     const group = sessions.get(key) ?? { source, session, events: [], offsets: new Set() };
-    group.events.push(wire.event);
+    group.events.push(parseJsonQuotingLongIds(wire.json) as AepEvent);
     group.offsets.add(offset);
     sessions.set(key, group);
   }

@@ -1,6 +1,11 @@
 // An empty span is two bytes on the wire but hundreds once decoded, so we count a body's parts
 // before allocating anything for them.
-import { JsonLimitError, type JsonValue, parseBoundedJson } from '@aepkit/utils';
+import {
+  countJsonValues,
+  JsonLimitError,
+  type JsonValue,
+  parseJsonQuotingLongIds,
+} from '@aepkit/utils';
 import protobuf from 'protobufjs';
 
 import { OtlpError } from './errors.js';
@@ -51,7 +56,8 @@ export function checkProtobufParts(type: protobuf.Type, bytes: Uint8Array): void
  */
 export function parseOtlpJson(text: string): JsonValue {
   try {
-    return parseBoundedJson(text, { maxValues: MAX_JSON_VALUES, maxDepth: MAX_DEPTH });
+    countJsonValues(text, { maxValues: MAX_JSON_VALUES, maxDepth: MAX_DEPTH });
+    return parseJsonQuotingLongIds(text);
   } catch (error) {
     if (!(error instanceof JsonLimitError)) throw error;
     throw error.code === 'too-deep' ? tooDeep() : tooManyParts();

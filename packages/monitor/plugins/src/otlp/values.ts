@@ -1,6 +1,13 @@
 // OTLP wraps each value in an object that names its type (AEP-0005 summary §3e).
 import type { JsonObject, JsonValue } from '@aepkit/envelope';
-import { elementsOf, isObject, own, ownString } from '@aepkit/utils';
+import {
+  elementsOf,
+  isObject,
+  losesDigits,
+  own,
+  ownString,
+  stringifyExactJson,
+} from '@aepkit/utils';
 
 export const NANOS_PER_MS = 1_000_000n;
 
@@ -17,15 +24,19 @@ export function writeAttributes(attributes: JsonObject, depth = 0): object[] {
 }
 
 /** Encodes an `AnyValue`. Anything nested too deeply becomes a JSON string. */
-export function writeValue(value: JsonValue | undefined, depth = 0): object {
+export function writeValue(value: JsonValue | bigint | undefined, depth = 0): object {
   if (value === null || value === undefined) return {};
   if (typeof value === 'string') return { stringValue: value };
   if (typeof value === 'boolean') return { boolValue: value };
   if (typeof value === 'number') {
     const isInteger = Number.isInteger(value) && Math.abs(value) < INT64_LIMIT;
-    return isInteger ? { intValue: String(BigInt(value)) } : { doubleValue: value };
+    return isInteger ? { intValue: String(value) } : { doubleValue: value };
   }
-  if (depth >= MAX_DEPTH) return { stringValue: JSON.stringify(value) };
+  if (typeof value === 'bigint') {
+    const fits = BigInt.asIntN(64, value) === value;
+    return fits ? { intValue: String(value) } : { stringValue: String(value) };
+  }
+  if (depth >= MAX_DEPTH) return { stringValue: stringifyExactJson(value) };
   if (isObject(value)) return { kvlistValue: { values: writeAttributes(value, depth + 1) } };
   return { arrayValue: { values: value.map((item) => writeValue(item, depth + 1)) } };
 }
@@ -45,8 +56,12 @@ function readValue(anyValue: unknown): JsonValue {
   if (typeof boolean === 'boolean') return boolean;
   const double = own(anyValue, 'doubleValue');
   if (typeof double === 'number') return Number.isFinite(double) ? double : null;
-  const integer = readInteger(own(anyValue, 'intValue'));
-  if (integer !== undefined) return Number(integer);
+  // Parsing has quoted a double that was written as a long integer.
+  const integer = readInteger(own(anyValue, 'intValue') ?? double);
+  if (integer !== undefined) {
+    // Like a hook's long id, it becomes a string.
+    return losesDigits(String(integer)) ? String(integer) : Number(integer);
+  }
 
   const array = own(anyValue, 'arrayValue');
   if (isObject(array)) return elementsOf(own(array, 'values')).map(readValue);

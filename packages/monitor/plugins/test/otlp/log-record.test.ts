@@ -3,6 +3,7 @@ import { expect, it } from 'vitest';
 
 import { encodeLogs, toLogRecord } from '../../src/otlp/index.js';
 import { fromSeverityNumber } from '../../src/otlp/log-record.js';
+import { readAttributes, writeValue } from '../../src/otlp/values.js';
 import { TRACE_ID } from './support.js';
 
 const SPAN_ID = 'b7ad6b7169203331';
@@ -107,4 +108,14 @@ it('on the wire, each agent is a resource, and each value names its type', () =>
     { key: 'huge', value: { doubleValue: 2 ** 63 } },
   ]);
   expect([first.timeUnixNano, second.timeUnixNano]).toEqual(['1767225600000000000', '0']);
+});
+
+it('a long id keeps its digits in both directions', () => {
+  const intValue = '1497549923779084301';
+  expect([BigInt(intValue), 1497549923779084300, 2n ** 63n].map((id) => writeValue(id))).toEqual([
+    { intValue },
+    { intValue: '1497549923779084300' },
+    { stringValue: '9223372036854775808' },
+  ]);
+  expect(readAttributes([{ key: 'id', value: { intValue } }])).toEqual({ id: intValue });
 });

@@ -1,8 +1,7 @@
-import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { ignoreErrors } from '@aepkit/utils';
-import { makeFolder, replaceFile } from '@aepkit/utils/files';
+import { makeFolder, readRegularTextFile, replaceFile } from '@aepkit/utils/files';
 
 import { cleanPath, type Environment } from '../../installation/programs/index.js';
 
@@ -50,6 +49,6 @@ export async function writeCommandSettings(
 
 /** If the file is missing or corrupt, the hook uses its own environment and starts no monitor. */
 export function readCommandSettings(folder: string): CommandSettings {
-  const read = () => JSON.parse(readFileSync(join(folder, FILE), 'utf8')) as CommandSettings;
+  const read = () => JSON.parse(readRegularTextFile(join(folder, FILE))) as CommandSettings;
   return ignoreErrors(read) ?? { env: {} };
 }

@@ -1,5 +1,7 @@
 import { resolve } from 'node:path';
 
+import { expandHome } from '@aepkit/utils/files';
+
 import { cleanPath } from '../programs/trust.js';
 
 /**
@@ -30,7 +32,7 @@ export function selectVariables(
 
   for (const name of [...PATH_VARIABLES, ...pathVariables]) {
     const path = process.env[name] ?? '';
-    if (path !== '') env[name] = resolve(path);
+    if (path !== '') env[name] = resolve(expandHome(path));
   }
   return env;
 }

@@ -1,4 +1,4 @@
-import { CodedError, isObject, ownString } from '@aepkit/utils';
+import { CodedError, isObject, ownString, parseJsonQuotingLongIds } from '@aepkit/utils';
 import { bearer } from '@aepkit/utils/http';
 
 import type { Contract, RequestInput, ResponseData } from '../contract.js';
@@ -28,7 +28,7 @@ export interface FetchInit extends RequestOptions {
 /** The part of `Response` that a client needs. */
 export interface FetchResponse {
   readonly status: number;
-  json(): Promise<unknown>;
+  text(): Promise<string>;
 }
 
 /** The subset of `fetch` that a client needs. */
@@ -148,7 +148,10 @@ export function createClient<Table = Routes, R extends FetchResponse = Response>
 }
 
 function readJson(response: FetchResponse): Promise<unknown> {
-  return response.json().catch(() => undefined);
+  return response
+    .text()
+    .then(parseJsonQuotingLongIds)
+    .catch(() => undefined);
 }
 
 /**

@@ -1,3 +1,4 @@
+import { stringifyExactJson } from '@aepkit/utils';
 import type { Context } from 'hono';
 import { stream } from 'hono/streaming';
 
@@ -41,5 +42,5 @@ export function eventStreamResponse<T>(
 
 function formatMessage<T>(message: StreamMessage<T>, view: (data: T) => unknown): string {
   if ('comment' in message) return `: ${message.comment}\n\n`;
-  return `id: ${message.id}\ndata: ${JSON.stringify(view(message.data))}\n\n`;
+  return `id: ${message.id}\ndata: ${stringifyExactJson(view(message.data))}\n\n`;
 }

@@ -1,4 +1,5 @@
 import type { Principal } from '@aepkit/access';
+import { stringifyExactJson } from '@aepkit/utils';
 import type { Context } from 'hono';
 
 import type { Contract, HandlerInput, ResponseData } from '../contract.js';
@@ -71,7 +72,7 @@ function toResponse(
   }
 
   const isJson = contract.contentType === 'application/json';
-  const body = isJson ? JSON.stringify(view(result)) : (view(result) as string | null);
+  const body = isJson ? stringifyExactJson(view(result)) : (view(result) as string | null);
   return new Response(body, {
     status: contract.status ?? 200,
     headers: {

@@ -1,6 +1,5 @@
 // `aep doctor` checks for ways that an agent could answer its own requests just by reading files.
 import { hash } from 'node:crypto';
-import { readFile } from 'node:fs/promises';
 import { homedir, tmpdir } from 'node:os';
 import { resolve } from 'node:path';
 
@@ -9,6 +8,7 @@ import { isInFolder } from '@aepkit/agents/folders';
 import { tokenFile } from '@aepkit/history/storage/data-folder';
 import { type Finding, warning } from '@aepkit/plugin/doctor';
 import { ignoreErrors } from '@aepkit/utils';
+import { readExposedFile } from '@aepkit/utils/files';
 
 interface Settings {
   readonly data?: string | undefined;
@@ -27,7 +27,7 @@ export async function* checkExposedCredentials(values: Settings): AsyncGenerator
   }
 
   const file = values['token-file'] ?? tokenFile(data);
-  const text = await readFile(file, 'utf8').catch(() => '');
+  const text = await readExposedFile(file).catch(() => '');
   // The settings check reports an invalid file.
   const entries = ignoreErrors(() => parseTokenFile(text)) ?? [];
   const controlTokens = entries.filter(({ scopes }) => scopes.includes('control'));

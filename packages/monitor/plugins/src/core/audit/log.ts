@@ -4,7 +4,7 @@ import { join } from 'node:path';
 
 import type { AuditEntry } from '@aepkit/model/api';
 import { ignoreErrors, own, ownString } from '@aepkit/utils';
-import { orMissing, renameWithRetries } from '@aepkit/utils/files';
+import { decodeTextFile, orMissing, renameWithRetries } from '@aepkit/utils/files';
 
 /**
  * Rejections and guests' calls get their own files, so that a flood of either can't push out the
@@ -68,10 +68,17 @@ export async function readAudit(dataFolder: string): Promise<AuditEntry[]> {
 
 /** Returns the latest entries in order. If there are too many, the callers get equal shares. */
 async function readLatest(dataFolder: string, { file, outcome }: AuditLog): Promise<AuditEntry[]> {
-  const lines = ((await orMissing(readFile(join(dataFolder, file), 'utf8'))) ?? '').split('\n');
+  // Latin-1 keeps every byte, so that each entry can be decoded on its own.
+  const lines = ((await orMissing(readFile(join(dataFolder, file), 'latin1'))) ?? '').split('\n');
   const entries = lines.flatMap((line) => {
     // A full disk can truncate a line, leaving the next entry appended to it.
-    const json = line.slice(Math.max(0, line.lastIndexOf('{"at":')));
+    const bytes = Buffer.from(line.slice(Math.max(0, line.lastIndexOf('{"at":'))), 'latin1');
+    const json = ignoreErrors(() => decodeTextFile(bytes, file));
+    if (json === undefined) {
+      const time = /"at":(\d+),/.exec(bytes.toString('latin1'))?.[1];
+      const text = `An entry in ${file} is damaged`;
+      return time === undefined ? [] : { at: Number(time), outcome, by: 'unknown', text };
+    }
     const parsed = ignoreErrors((): unknown => JSON.parse(json));
     const at = own(parsed, 'at');
     const by = ownString(parsed, 'by');

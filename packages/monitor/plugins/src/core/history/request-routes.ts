@@ -8,7 +8,7 @@ import type { Hub } from '@aepkit/hub';
 import { computeOutcome, readPermission } from '@aepkit/model/activity';
 import { ROUTES, type Routes, type SessionRequest } from '@aepkit/model/api';
 import type { AddRoute, HandlerInput } from '@aepkit/model/api/server';
-import { BoundedMap, ownString } from '@aepkit/utils';
+import { BoundedMap, ownString, parseExactJson } from '@aepkit/utils';
 
 import {
   decideRequest,
@@ -123,7 +123,7 @@ async function viewSessionRequest(
 ): Promise<SessionRequest> {
   const session = await findSession(history, row.sessionId, caller);
   const stored = session && (await history.event(session.source, row.event));
-  const event = stored && viewEvent(stored, caller).event;
+  const event = stored && (parseExactJson(viewEvent(stored, caller).json) as AepEvent);
   const permission = row.kind === 'permission' ? findPermission(event) : undefined;
 
   return {

@@ -1,5 +1,5 @@
 import { hash } from 'node:crypto';
-import { readFile, rm } from 'node:fs/promises';
+import { rm } from 'node:fs/promises';
 
 import type { Principal } from '@aepkit/access';
 import { createSecret } from '@aepkit/access/internal';
@@ -13,7 +13,13 @@ import {
 } from '@aepkit/emitter/internal/agent-key';
 import { DATA_FOLDER } from '@aepkit/history/storage';
 import { definePlugin, json } from '@aepkit/plugin';
-import { makeFolder, replaceFile, resolveHookFolder } from '@aepkit/utils/files';
+import { ignoreErrors } from '@aepkit/utils';
+import {
+  makeFolder,
+  readRegularTextFile,
+  replaceFile,
+  resolveHookFolder,
+} from '@aepkit/utils/files';
 
 import { hookFolders } from '../shared/hook-folders.js';
 
@@ -63,7 +69,7 @@ export const localAgentsPlugin = definePlugin({
       async stop() {
         for (const file of files) {
           // In the default folder, another monitor may have replaced it.
-          const text = await readFile(file, 'utf8').catch(() => '');
+          const text = ignoreErrors(() => readRegularTextFile(file)) ?? '';
           if (text.includes(token)) await rm(file, { force: true });
         }
       },

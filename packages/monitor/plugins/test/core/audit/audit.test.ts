@@ -64,3 +64,11 @@ it('doctor warns of tokens with the scope control that an agent can read, and of
   expect(await check({ token: control })).toEqual(['token plain', 'AEP_TOKEN']);
   expect(await check({ data: `${dir.path}-elsewhere` })).toEqual(['sandboxes']);
 });
+
+it("an entry that isn't UTF-8 is reported as damaged, and costs no other", async () => {
+  await using dir = await tempDir();
+  await appendAudit(dir.path, { outcome: 'done', by: 'kim', text: 'café' });
+  await appendFile(dir.file('audit.jsonl'), '{"at":1,"by":"kim","text":"café"}\n', 'latin1');
+  const texts = (await readAudit(dir.path)).map(({ text }) => text);
+  expect(texts).toEqual(['café', 'An entry in audit.jsonl is damaged']);
+});
