@@ -173,3 +173,8 @@ if (!hasQuic) {
     expect(stderr).toContain('npm run build:quic');
   });
 }
+
+it("aep weida serve reports a line to publish that isn't UTF-8, and reads on", async () => {
+  server.stdin.write(Buffer.from('menu café\n'.repeat(2), 'latin1'));
+  await expect(server.output(/(?:skipped a line that isn't UTF-8[^]*){2}/)).resolves.not.toThrow();
+});
