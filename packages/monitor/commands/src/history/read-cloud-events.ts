@@ -24,7 +24,8 @@ type LineSpan = Pick<Extract<Line, { type: 'event' }>, 'file' | 'line' | 'start'
 
 /**
  * Yields the Events in a file of CloudEvents, or in standard input for `-`. Each line is a
- * CloudEvent or a batch.
+ * CloudEvent or a batch, unless the first line is a lone opening bracket: then the whole file is
+ * one pretty-printed value.
  */
 export async function* readCloudEvents(
   context: MonitorContext,
@@ -44,11 +45,14 @@ async function* readValues(
   { signal }: CloudEventOptions,
 ): AsyncGenerator<BufferedLine> {
   const lineBuffer = new LineBuffer(MAX_LINE_BYTES);
+  let prefix = '';
   try {
     const input = addAbortSignal(signal, file === '-' ? context.stdin : createReadStream(file));
     for await (const chunk of input as AsyncIterable<Buffer>) {
+      prefix += chunk.toString('latin1', 0, '\xEF\xBB\xBF[\r\n'.length - prefix.length);
+      const isIndented = /^(?:\xEF\xBB\xBF)?[[{]\r?\n/.test(prefix);
       let start = 0;
-      for (let end = chunk.indexOf(LF); end >= 0; end = chunk.indexOf(LF, start)) {
+      for (let end = chunk.indexOf(LF); !isIndented && end >= 0; end = chunk.indexOf(LF, start)) {
         yield lineBuffer.finish(chunk.subarray(start, end));
         start = end + 1;
       }

@@ -57,7 +57,7 @@ it('[G-017] aep history export lowers an Event before it becomes a CloudEvent', 
 it('aep history import restores exported CloudEvents from lines and batches, and reports the rest', async () => {
   const [first, ...others] = (await exportAs('cloudevents')).trim().split('\n');
   writeFileSync(dir.file('lines'), `${first}\n\n{"type":"com.shop.paid"}\n{broken`);
-  writeFileSync(dir.file('batch'), `\uFEFF[${others.join()}]\r\n`);
+  writeFileSync(dir.file('batch'), `\uFEFF[\r\n  ${others.join(',\r\n  ')}\r\n]\r\n`);
   const monitor = await startMonitor({ port: 0, data: dir.file('target'), spool: 'off' });
   onTestFinished(() => monitor.close());
 
