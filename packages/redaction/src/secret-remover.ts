@@ -64,17 +64,28 @@ export function createSecretRemover(options: RedactorOptions): SecretRemover {
       const reader = new JsonReader(json, (text) => findByRules(text, spend));
       if (reader.read(0) === undefined) throw new RangeError('the value is nested too deeply');
       remember(memory, json, reader.edits);
+      const edits = reader.edits.filter((edit) => !replacesBoolean(json, edit));
       // A password such as `message` must not rename the members that readers rely on.
-      return replaceScalars(applyEdits(json, reader.edits), values, (text, isName) =>
+      return replaceScalars(applyEdits(json, edits), values, (text, isName) =>
         isName ? findListed(text) : [...findListed(text), ...memory.find(text, 'text', spend)],
       );
     },
   };
 }
 
-/** Decoding misses a secret that has escapes of its own, or letters beyond ASCII in a URL. */
+/** A flag such as `"secret": true` reveals nothing, and its readers rely on its type. */
+function replacesBoolean(json: string, { start, end, text }: Edit): boolean {
+  return text.startsWith('"') && ['true', 'false'].includes(json.slice(start, end));
+}
+
+/**
+ * Decoding misses a secret that has escapes of its own, letters beyond ASCII in a URL, or a form's
+ * `+` for a space.
+ */
 function spellingsOf(secret: string): string[] {
-  const encoded = [toJsonSource(secret), ignoreErrors(() => encodeURIComponent(secret)) ?? secret];
+  const inUrl = ignoreErrors(() => encodeURIComponent(secret)) ?? secret;
+  const inForm = [secret.replaceAll(' ', '+'), inUrl.replaceAll('%20', '+')];
+  const encoded = [toJsonSource(secret), inUrl, ...inForm];
   return [secret, ...encoded.filter(({ length }) => length <= MAX_LENGTH)];
 }
 

@@ -21,6 +21,7 @@ it.each([
   ['a whole number', '[48151623,481516234,0.48151623]', '["§",481516234,0.48151623]'],
   ["another writer's escapes", raw`["\u00e9 gr\u00fcne Wiese \/"]`, raw`["\u00e9 § \/"]`],
   ['a URL', '["?q=gr%C3%BCne%20Wiese&r=blue%2Dhorse"]', '["?q=§&r=§"]'],
+  ['a form', '["q=gr%C3%BCne+Wiese","q=grüne+Wiese"]', '["q=§","q=§"]'],
   ['JSON in a string', JSON.stringify([JSON.stringify([raw`a\b%41"c`])]), raw`["[\"§\"]"]`],
   ['colored output', raw`["blue\u001b[1m-horse","blue#033[1m-horse"]`, '["§","§"]'],
 ])('a listed secret is replaced in %s', (_, json, expected) => {
@@ -36,6 +37,13 @@ it('everything but a listed secret stays byte for byte', () => {
 it('known secrets are replaced too, but neither personal data nor home folders', () => {
   const json = '{"2":1497549923779084301,"password":"hunter22","a":"kim@example.com /home/kim"}';
   expect(short(remover.known(json, new SecretMemory(), 1000))).toBe(json.replace('hunter22', '§'));
+});
+
+it('a flag with the name of a credential stays a boolean', () => {
+  const json = '{"token":true,"has_password":false,"password":"true","api_key":482913}';
+  expect(short(remover.known(json, new SecretMemory(), 1000))).toBe(
+    '{"token":true,"has_password":false,"password":"§","api_key":"§"}',
+  );
 });
 
 it('a found secret is removed from later values, but renames no member', () => {
