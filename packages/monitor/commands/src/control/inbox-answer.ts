@@ -83,8 +83,10 @@ async function respond(
       `couldn't find the request ${requestId}. To list open requests, run: aep inbox. If you know its session, run: aep inbox answer <session> ${requestId}`,
     );
   }
-  if (request !== undefined && validateAnswer(request, answer) && flags.confirmPaths !== true) {
-    await rejectDetours(context, endpoint, request);
+  if (request !== undefined && validateAnswer(request, answer)) {
+    // A retry only asks for the ack again, and the preview is gone once its request is settled.
+    if (flags.id === undefined) await requirePreview(context, endpoint, request);
+    if (flags.confirmPaths !== true) await rejectDetours(context, endpoint, request);
   }
 
   const create: CreateCommand = (sender, window) => {
@@ -119,6 +121,16 @@ function readAnswer({ option, text, values }: RespondFlags): JsonObject {
     throw new UsageError('--values has a number that would be rounded. For a text field, quote it');
   }
   return defined({ option, text, values: form });
+}
+
+/** A monitor loses an altered question's text when it restarts, and its agent can't know that. */
+async function requirePreview(context: MonitorContext, endpoint: Endpoint, request: AepEvent) {
+  if (shownIn(request.data) !== 'preview') return;
+  if ((await loadPreview(context, endpoint, request)) !== undefined) return;
+  throw new CliError(
+    "this request is no longer open, or only part of it is shown here. If it's open, deny it, or allow it in the agent's terminal or in aepkit on the agent's machine",
+    EXIT.rejected,
+  );
 }
 
 /** Rejects a request whose paths lead elsewhere, since a script may only have checked its text. */

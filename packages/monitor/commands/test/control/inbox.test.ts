@@ -2,6 +2,7 @@
 import { createTestHost } from '@aepkit/commands/testing';
 import { createId } from '@aepkit/envelope';
 import { HAS_DETOURS } from '@aepkit/model/preview';
+import { SHOWN_IN } from '@aepkit/taxonomy/internal';
 import { buildEvent } from '@aepkit/testkit';
 import { Wakeup } from '@aepkit/utils';
 import { afterAll, expect, it } from 'vitest';
@@ -70,6 +71,22 @@ it.each([
   async (hasDetours, flags, code) => {
     const { id } = await ask({ [HAS_DETOURS]: hasDetours });
     expect(await aep.run(['inbox', 'allow', id, ...flags])).toMatchObject({ code });
+  },
+);
+
+it.each([
+  ['preview', 'allow', 3],
+  ['preview', 'deny', 0],
+  ['prompt', 'allow', 0],
+])(
+  'with no preview of a request shown in its %s, aep inbox %s exits with %i',
+  async (place, verb, code) => {
+    const agent = endpoint.connectAgent('bot', createId());
+    // The preview of a new request is waited for.
+    const time = new Date(Date.now() - 60_000).toISOString();
+    const data = { ...PERMISSION, [SHOWN_IN]: place };
+    const id = await agent.emit({ type: 'attention.requested', time, data });
+    expect(await aep.run(['inbox', verb, id])).toMatchObject({ code });
   },
 );
 
