@@ -3,9 +3,15 @@
 import type { Principal } from '@aepkit/access';
 import { checkAnswer } from '@aepkit/client/control';
 import { RESPOND } from '@aepkit/client/internal/control';
-import type { JsonObject, WireEvent } from '@aepkit/envelope';
+import type { AepEvent, JsonObject, WireEvent } from '@aepkit/envelope';
 import { HubError, type Ingress } from '@aepkit/hub';
-import { isShownWhole, needsWholeText, REQUEST_ENDS, shownIn } from '@aepkit/taxonomy/internal';
+import {
+  isShownWhole,
+  needsWholeText,
+  REQUEST_ENDS,
+  SHOWN_IN,
+  shownIn,
+} from '@aepkit/taxonomy/internal';
 import { BoundedMap, defined } from '@aepkit/utils';
 
 const MAX_QUESTIONS = 10_000;
@@ -18,8 +24,11 @@ export interface HiddenQuestion {
   readonly sender: string;
 }
 
-interface Entry extends HiddenQuestion {
-  readonly hasPreview: boolean;
+interface Entry {
+  readonly request: JsonObject;
+  readonly source: string;
+  /** Only set if a preview can show the question. */
+  readonly sender?: string | undefined;
 }
 
 export class HiddenQuestions {
@@ -30,12 +39,19 @@ export class HiddenQuestions {
     if (event.type !== 'attention.requested' || !isShownWhole(event.data)) return;
     if (copy.data !== undefined && isShownWhole(copy.data)) return;
     // Another source may reuse the id, to put harmless text in the place of the real one.
-    const key = toKey(event.session, event.id);
-    if (this.#entries.has(key)) return;
-    const { kind, prompt, options, fields } = event.data ?? {};
-    const request = defined({ kind, prompt, options, fields });
-    const hasPreview = shownIn(copy.data) === 'preview';
-    this.#entries.set(key, { request, sender, hasPreview }, JSON.stringify(request).length);
+    const earlier = this.#entries.get(toKey(event.session, event.id));
+    if (earlier?.sender !== undefined || (earlier && earlier.source !== event.source)) return;
+    this.#remember(event, shownIn(copy.data) === 'preview' ? sender : undefined);
+  }
+
+  /** Remembers the stored questions that are marked as hidden, since a replica may have done so. */
+  addMarked(events: readonly WireEvent[]): void {
+    for (const wire of events) {
+      if ((wire.head ?? wire.event).type !== 'attention.requested') continue;
+      const { event } = wire;
+      const isKnown = this.#entries.has(toKey(event.session, event.id));
+      if (!isKnown && event.data?.[SHOWN_IN] === 'terminal') this.#remember(event, undefined);
+    }
   }
 
   /** Forgets the questions that these Events close. */
@@ -48,7 +64,9 @@ export class HiddenQuestions {
 
   find(session: string, id: string): HiddenQuestion | undefined {
     const entry = this.#entries.get(toKey(session, id));
-    return entry?.hasPreview === true ? entry : undefined;
+    return entry?.sender === undefined
+      ? undefined
+      : { request: entry.request, sender: entry.sender };
   }
 
   /** @throws HubError `command-refused` if a command allows what its sender can't see */
@@ -61,16 +79,24 @@ export class HiddenQuestions {
     const command = via === 'connection' ? events[0]?.event : undefined;
     if (command?.type !== RESPOND) return;
     const entry = this.#entries.get(toKey(command.session, command.subject));
-    if (entry === undefined || (entry.hasPreview && mayPreview?.(principal) === true)) return;
+    if (entry === undefined) return;
+    if (entry.sender !== undefined && mayPreview?.(principal) === true) return;
 
     const checked = checkAnswer({ data: entry.request }, command.data?.answer);
     // An answer that we can't read may still mean Allow to the agent.
     const option = checked.type === 'valid' ? checked.answer.option : undefined;
     if (!needsWholeText(entry.request, option)) return;
     const detail =
-      'the server has removed a secret from this request, so you can only deny it here. Allow it where all of it is shown';
+      'part of this request is hidden, so you can only deny it here. Allow it where all of it is shown';
     const refusal = { type: 'refused', code: 'unauthorized', detail } as const;
     throw new HubError('command-refused', detail, { index: 0, refusal });
+  }
+
+  #remember({ session, id, source, data }: AepEvent, sender: string | undefined): void {
+    const { kind, prompt, options, fields } = data ?? {};
+    const request = defined({ kind, prompt, options, fields });
+    const size = JSON.stringify(request).length;
+    this.#entries.set(toKey(session, id), { request, source, sender }, size);
   }
 }
 
