@@ -49,6 +49,14 @@ it.each([
   expect(await read(`'${line}'`)).toEqual([line]);
 });
 
+it.each(['k7!', '"k7!"'])(
+  'the line %s is too short, but one more character will do',
+  async (line) => {
+    await expect(read(`first\n${line}`)).rejects.toThrow(/^(?!.*k7!).*line 2 has fewer than 4/);
+    expect(await read(line.replace('!', '!!'))).toEqual(['k7!!']);
+  },
+);
+
 it.each(['QUJDRA==', 'JBSWY3DPEH======', 'k7=Qx!p2', 'postgres://kim:pw@db/shop?ssl=1'])(
   'the secret %s is not taken for an assignment',
   async (secret) => {

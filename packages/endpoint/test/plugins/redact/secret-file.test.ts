@@ -139,3 +139,16 @@ it('a redact-file that has become unusable is reported until it is fixed', async
   expect(await endpoint.reload()).toEqual([]);
   expect(await readMetrics()).toContain('aep_reload_failed{files="secrets"} 0');
 });
+
+it('a variable in redact-env is refused if its value is too short to be removed', async () => {
+  const settings = { 'redact-env': ['SHOP_PIN', 'AEPKIT_NOT_SET'] };
+  vi.stubEnv('SHOP_PIN', '471');
+  onTestFinished(() => void vi.unstubAllEnvs());
+  await expect(startPlugins([redactPlugin], { settings })).rejects.toThrow(
+    'SHOP_PIN in redact-env has fewer than 4',
+  );
+  vi.stubEnv('SHOP_PIN', '4711');
+  await using endpoint = await startPlugins([redactPlugin], { settings });
+  await endpoint.emit([buildWire({ data: { pin: '4711' } }).event]);
+  expect(endpoint.events[0]?.data).toEqual({ pin: '[REDACTED:secret]' });
+});
