@@ -1,5 +1,6 @@
 import { checkDuration, isInstance, ownString, rootCause, sanitizeLine } from '@aepkit/utils';
 import { errorCode } from '@aepkit/utils/files';
+import { describeBadPort } from '@aepkit/utils/http';
 
 import { CONTROL_CHECKS } from './control-checks.js';
 import { DELIVERY_CHECKS } from './delivery-checks.js';
@@ -100,5 +101,7 @@ async function discover(target: ResolvedTarget): Promise<Message | undefined> {
 function describeError(error: unknown): string {
   if (!isInstance(error, Error)) return String(error);
   const cause = rootCause(error);
-  return cause.message === '' ? (errorCode(cause) ?? cause.name) : cause.message;
+  return cause.message === ''
+    ? (errorCode(cause) ?? cause.name)
+    : (describeBadPort(cause) ?? cause.message);
 }

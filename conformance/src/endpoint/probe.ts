@@ -105,8 +105,9 @@ export class Probe {
 
   /** Returns the target's token, or skips the check if there is none. */
   requireToken(): string {
-    const { token } = this.target;
-    if (token === undefined) throw new Skipped('this check needs a token in AEP_TOKEN');
+    const { token, skipsTokenChecks = false } = this.target;
+    if (token === undefined || skipsTokenChecks)
+      throw new Skipped('this check needs a token in AEP_TOKEN');
     return token;
   }
 

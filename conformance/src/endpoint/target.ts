@@ -12,6 +12,12 @@ export interface Target {
   /** A check is skipped if it needs a token, or a scope that this one lacks. */
   readonly token?: string | undefined;
   /**
+   * Skips the checks that need a token anyway. Set it if `token` only gets you in, and the endpoint
+   * hasn't been set up to check tokens.
+   * @internal
+   */
+  readonly skipsTokenChecks?: boolean | undefined;
+  /**
    * Called before each request or connection. If it rejects, nothing is sent and the check fails,
    * so it can keep the token from whoever took a stopped server's port.
    */

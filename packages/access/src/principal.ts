@@ -74,6 +74,8 @@ export interface Principal {
   readonly rate?: number | undefined;
   /** @internal Set for the limited owner token. Its holder gets all rights with `proveOwner`. */
   readonly needsProof?: true;
+  /** @internal Set for a caller without a token who may not read: why not, and what to do. */
+  readonly readRefusal?: string;
   /**
    * Set for the hooks of the owner's agents, never for a token. Only hooks can append to the
    * owner's sessions or refer to files and processes on this machine.

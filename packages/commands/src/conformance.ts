@@ -77,6 +77,7 @@ async function conformance(
   const counts = { passed: 0, warning: 0, failed: 0, skipped: 0 };
   for await (const check of runChecks(context, {
     ...endpoint,
+    skipsTokenChecks: token === undefined && found.hasLocalKey === true,
     beforeRequest: found.getAddress,
     exhaust: exhaust === true,
     only,

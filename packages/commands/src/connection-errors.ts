@@ -1,7 +1,7 @@
 import type { ClientError } from '@aepkit/client/http';
 import { isInstance, ownString, rootCause } from '@aepkit/utils';
 import { errorCode } from '@aepkit/utils/files';
-import { gatewayAdvice } from '@aepkit/utils/http';
+import { describeBadPort, gatewayAdvice } from '@aepkit/utils/http';
 
 import { CliError } from './command.js';
 import type { Context } from './context.js';
@@ -25,6 +25,8 @@ const HINTS: readonly (readonly [cause: RegExp, hint: string])[] = [
 
 /** A message that names a redirect has its own remedy, which our usual advice would contradict. */
 const REDIRECT = /\bredirects?\b/;
+/** So does `describeBadPort`. */
+const BAD_PORT = /^fetch refuses this port/;
 
 /** Explains an error code from TLS or a proxy, or returns `undefined` for other errors. */
 export function connectionHint(cause: string): string | undefined {
@@ -37,7 +39,8 @@ export function describeUnreachable(context: Context, url: string, cause = 'no a
   // Keep just the system error code from the client's message, since our advice is more specific.
   const problem = /\(([A-Z_]+)\)$/.exec(cause)?.[1] ?? cause.replace(/\.+$/, '');
   const reason =
-    connectionHint(cause) ?? (REDIRECT.test(problem) ? problem : `${problem}. ${advice}`);
+    connectionHint(cause) ??
+    (REDIRECT.test(problem) || BAD_PORT.test(problem) ? problem : `${problem}. ${advice}`);
   return `cannot reach ${url}: ${reason}`;
 }
 
@@ -71,7 +74,9 @@ export function describeCause(error: unknown): string {
   const cause = rootCause(error);
   const code = errorCode(cause) ?? '';
   // `connectionHint` matches on the code rather than the message.
-  return connectionHint(code) !== undefined || cause.message === '' ? code : cause.message;
+  return connectionHint(code) !== undefined || cause.message === ''
+    ? code
+    : (describeBadPort(cause) ?? cause.message);
 }
 
 /** Appended to the error message, by HTTP status. */
@@ -90,6 +95,8 @@ export function describeResponse(url: string, status: number, body: unknown): st
   const explanation = ownString(body, 'detail') ?? '';
   const detail = explanation === '' ? `${url} refused this (${code})` : explanation;
   // These errors name their own remedy, which has nothing to do with AEP_TOKEN.
-  const advice = code === 'proof-needed' || REDIRECT.test(detail) ? undefined : ADVICE[status];
+  const hasRemedy =
+    code === 'proof-needed' || REDIRECT.test(detail) || detail.includes('local-read');
+  const advice = hasRemedy ? undefined : ADVICE[status];
   return advice === undefined ? detail : `${detail}. ${advice}`;
 }

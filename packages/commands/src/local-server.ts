@@ -11,6 +11,11 @@ export interface LocalServer {
    */
   findOwner(url?: string): Promise<OwnerToken | undefined>;
   /**
+   * Returns the key that any of the user's servers has left for its URL, once it has proved to be
+   * that server. The key can only read and send Events.
+   */
+  findKey(url: string): Promise<Pick<OwnerToken, 'url' | 'token'> | undefined>;
+  /**
    * Proves write access to an owner token file's folder in exchange for a token with full rights.
    * Returns undefined if the proof fails or the caller isn't entitled to them.
    */

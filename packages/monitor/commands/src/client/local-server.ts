@@ -1,7 +1,9 @@
+import { findLocalKey } from '@aepkit/access/internal/local-key';
 import { proveOwner, readOwnerToken } from '@aepkit/access/internal/owner-token';
 import { findRunningAgent } from '@aepkit/agents/running-agent';
 import type { LocalServer } from '@aepkit/commands';
 import { readVariable } from '@aepkit/config/internal';
+import { stateFolder } from '@aepkit/config/internal/folders';
 import { ownerTokenFile } from '@aepkit/history/storage/data-folder';
 import { findRunningServer, socketState } from '@aepkit/history/storage/running-server';
 import { nodeFetch } from '@aepkit/model/api/node';
@@ -35,6 +37,13 @@ export function findLocalServer(context: MonitorContext): LocalServer {
         ? undefined
         : owner;
     },
+    async findKey(url) {
+      const key = await findLocalKey(stateFolder(context.user), new URL(url), nodeFetch);
+      // With a key, an agent sees less text than `local-read` may show to everyone.
+      const isSpare =
+        key !== undefined && findRunningAgent() !== undefined && (await isReadable(key.url));
+      return isSpare ? undefined : key;
+    },
     async proveOwner(file, url) {
       // An agent keeps the owner token, which can only read and send Events.
       if (findRunningAgent() !== undefined) return undefined;
@@ -55,4 +64,12 @@ export function findLocalServer(context: MonitorContext): LocalServer {
       return await createScopeFilter(context, source);
     },
   };
+}
+
+/** Returns whether a server can be read without a token. */
+function isReadable(url: string): Promise<boolean> {
+  return nodeFetch(`${url}stream?live=0`, { method: 'GET', headers: {} }).then(
+    ({ status }) => status === 200,
+    () => false,
+  );
 }

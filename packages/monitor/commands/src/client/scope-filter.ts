@@ -6,6 +6,7 @@ import { BoundedMap } from '@aepkit/utils';
 
 import type { MonitorContext } from '../context.js';
 import { findSelection } from './agent-scope.js';
+import { RequestError } from './api.js';
 import { HistoryClient, isUnavailable } from './history-client.js';
 
 /** `unknown`: the session has no folder, or none yet. `failed`: it couldn't be looked up. */
@@ -35,6 +36,8 @@ export async function createScopeFilter(
         const history = new HistoryClient(context, { url: await findUrl() });
         return await listSessions(history.unlimited, { prefix });
       } catch (error) {
+        // A relay or a collector knows no projects.
+        if (error instanceof RequestError && error.cause.status === 404) return { sessions: [] };
         if (!isUnavailable(error)) break;
       }
     } while (await waitToRetry());

@@ -2,7 +2,7 @@
 import type { WireEvent } from '@aepkit/envelope';
 import type { Logger } from '@aepkit/plugin';
 import { delay, own, rootCause, systemTimers, Wakeup, within } from '@aepkit/utils';
-import { backoffMs } from '@aepkit/utils/http';
+import { backoffMs, describeBadPort } from '@aepkit/utils/http';
 import { Slices } from '@aepkit/utils/slices';
 
 import type { History, StoredEvent } from '../index.js';
@@ -180,6 +180,6 @@ export function describeSendError(error: unknown): string {
   if (!(error instanceof Error)) return String(error);
   if (error.name === 'AbortError') return 'the request timed out';
   return error instanceof TypeError
-    ? rootCause(error).message || 'the connection failed'
+    ? (describeBadPort(error) ?? (rootCause(error).message || 'the connection failed'))
     : error.message;
 }

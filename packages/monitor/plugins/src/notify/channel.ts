@@ -1,7 +1,7 @@
 // The interface, the errors and the HTTP request that all channels share.
 import { CodedError } from '@aepkit/utils';
 import { errorCode } from '@aepkit/utils/files';
-import { isWebPage, responseText } from '@aepkit/utils/http';
+import { describeBadPort, isWebPage, responseText } from '@aepkit/utils/http';
 
 import type { Message } from './message.js';
 
@@ -69,7 +69,7 @@ export async function post(
   const response = await fetch(url, init).catch((error: unknown) => {
     const cause = timeout.aborted
       ? `no response within ${TIMEOUT_MS / 1000}s`
-      : (errorCode((error as Error).cause) ?? 'no connection');
+      : (errorCode((error as Error).cause) ?? describeBadPort(error) ?? 'no connection');
     throw new SendError(
       'unavailable',
       `cannot reach ${host}: ${cause}. Check the address and your network`,
