@@ -72,7 +72,9 @@ function imitateContainer(memoryMb) {
  */
 export async function startProgram(role, variables = {}, { memoryMb } = {}) {
   const home = variables.HOME ?? createHome();
-  const env = { HOME: home, USERPROFILE: home, PATH: process.env.PATH, ...variables };
+  // Most benchmarks read without a token.
+  const defaults = { HOME: home, USERPROFILE: home, AEP_LOCAL_READ: 'metadata' };
+  const env = { ...defaults, PATH: process.env.PATH, ...variables };
   const data = join(env.HOME, '.local/share/aepkit');
   const flags = memoryMb === undefined ? [] : imitateContainer(memoryMb);
   const child = spawn(process.execPath, [...flags, '--import', METER, AEP, role, '--port', '0'], {

@@ -24,6 +24,7 @@ export function createAepkit({ env, cwd, log }) {
   let program = [process.execPath, join(CLI_PACKAGE, 'bin/aep.js')];
   let monitor;
   let client;
+  let headers;
   let port;
 
   /** Runs a command, and returns `{ code, stdout, stderr }`. Never rejects. */
@@ -70,7 +71,7 @@ export function createAepkit({ env, cwd, log }) {
     /** All stored Events. Rejects if the monitor does not run. */
     async events() {
       const signal = AbortSignal.timeout(COMMAND_MS);
-      const response = await fetch(new URL('stream?from=all&live=0', aep.url), { signal });
+      const response = await fetch(new URL('stream?from=all&live=0', aep.url), { headers, signal });
       const lines = (await response.text()).match(/(?<=^data: ).*/gm) ?? [];
       return lines.map((line) => JSON.parse(line)).filter((frame) => 'aep' in frame);
     },
@@ -123,6 +124,7 @@ export function createAepkit({ env, cwd, log }) {
       const { url, token } = await poll(() => proveOwner(ownerTokenFile(data)), AGENT_PATIENCE_MS);
       aep.url = url;
       client = createClient({ url, token });
+      headers = { authorization: `Bearer ${token}` };
     },
 
     /** Keeps the monitor from running during `action`, as a busy machine does. */

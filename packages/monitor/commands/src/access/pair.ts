@@ -28,7 +28,7 @@ export async function createPageAddress(
   context: MonitorContext,
   { phone, ...flags }: EndpointFlags & { readonly phone?: boolean },
 ): Promise<string> {
-  const endpoint = await findEndpoint(context, flags);
+  const endpoint = await findEndpoint(context, { ...flags, skipsLocalKey: true });
   const { url, token } = await endpoint.getAddress();
   const api = connect(context, endpoint, { missing: "doesn't serve the page" });
   if (token === undefined) {
