@@ -21,7 +21,13 @@ const folder = mkdtempSync(join(tmpdir(), 'aepkit-bench-'));
 process.once('exit', useThrowawayHome());
 
 const script = fileURLToPath(new URL('../test/fixtures/run-monitor.mjs', import.meta.url));
-const flags = { port: '0', data: folder, spool: 'off', capture: 'redacted', 'local-read': 'metadata' };
+const flags = {
+  port: '0',
+  data: folder,
+  spool: 'off',
+  capture: 'redacted',
+  'local-read': 'metadata',
+};
 const monitor = launchNode(script, { args: [JSON.stringify(flags)] });
 const [, url] = await monitor.output(/ready at (http:\S+:\d+)/);
 const { token } = await readOwnerToken(ownerTokenFile(folder));

@@ -20,7 +20,13 @@ process.once('exit', useThrowawayHome());
 
 async function start(name, flags) {
   const script = fileURLToPath(new URL('../test/fixtures/run-monitor.mjs', import.meta.url));
-  const all = { port: '0', data: join(folder, name), spool: 'off', 'local-read': 'metadata', ...flags };
+  const all = {
+    port: '0',
+    data: join(folder, name),
+    spool: 'off',
+    'local-read': 'metadata',
+    ...flags,
+  };
   const program = launchNode(script, { args: [JSON.stringify(all)] });
   const [, url] = await program.output(/ready at (http:\/\/[^:]+:\d+)/);
   return { url, stop: () => program.stop() };

@@ -33,7 +33,15 @@ process.once('exit', useThrowawayHome());
 async function start(name, flags = {}) {
   const script = fileURLToPath(new URL('../test/fixtures/run-monitor.mjs', import.meta.url));
   const program = launchNode(script, {
-    args: [JSON.stringify({ port: '0', data: join(folder, name), spool: 'off', 'local-read': 'metadata', ...flags })],
+    args: [
+      JSON.stringify({
+        port: '0',
+        data: join(folder, name),
+        spool: 'off',
+        'local-read': 'metadata',
+        ...flags,
+      }),
+    ],
   });
   const [, url, port] = await program.output(/ready at (http:\/\/[^:]+:(\d+))/);
   return { url, port, stop: () => program.stop('SIGKILL') };

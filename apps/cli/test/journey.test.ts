@@ -122,9 +122,6 @@ describe('tail', async () => {
     await tail.output(/\n/);
     tail.child.stdout?.destroy();
     const { code, stderr } = await tail.exit;
-    expect([code, stderr.replace(/^waiting for .*\n/, '')]).toEqual([
-      141,
-      expect.stringMatching(/^Event text is withheld.*\n$/),
-    ]);
+    expect([code, stderr.replace(/^waiting for .*\n/, '')]).toEqual([141, '']);
   });
 });

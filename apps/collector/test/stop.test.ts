@@ -27,7 +27,7 @@ async function expectStored(settings: CollectorSettings): Promise<void> {
 
 it("an Event that crosses a collector's goodbye is stored, and its consumers still get it", async () => {
   await using dir = await tempDir();
-  const settings = { port: 0, data: dir.path };
+  const settings = { port: 0, 'local-read': 'metadata', data: dir.path };
   const collector = await startCollector(settings);
   const consumer = await fetch(`${collector.url}/stream`);
   await sendAfterGoodbye(collector, 'emitter');
@@ -37,7 +37,12 @@ it("an Event that crosses a collector's goodbye is stored, and its consumers sti
 
 it('a collector redacts and stores the last Events of a peer that also consumes', async () => {
   await using dir = await tempDir();
-  const settings = { port: 0, data: dir.path, 'redact-at': 'ingest' } as const;
+  const settings = {
+    port: 0,
+    'local-read': 'metadata',
+    data: dir.path,
+    'redact-at': 'ingest',
+  } as const;
   const collector = await startCollector(settings);
   await sendAfterGoodbye(collector, 'both');
   await expectStored(settings);

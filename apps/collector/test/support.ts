@@ -10,7 +10,10 @@ export const BIN = fileURLToPath(new URL('../bin/aep-collector.js', import.meta.
 
 /** Starts a collector in this process, on a free port, for the length of a test. */
 export async function start(...[settings, options]: Parameters<typeof startCollector>) {
-  const collector = await startCollector({ port: 0, 'shutdown-ms': 0, ...settings }, options);
+  const collector = await startCollector(
+    { port: 0, 'local-read': 'metadata', 'shutdown-ms': 0, ...settings },
+    options,
+  );
   onTestFinished(() => collector.close());
   return collector;
 }

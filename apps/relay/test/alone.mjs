@@ -3,8 +3,8 @@ export const expected = [202, 'e0'];
 
 export async function run() {
   const { startRelay } = await import('@aepkit/relay');
-  const above = await startRelay({ port: 0 });
-  const relay = await startRelay({ port: 0, upstream: [above.url] });
+  const above = await startRelay({ port: 0, 'local-read': 'metadata' });
+  const relay = await startRelay({ port: 0, 'local-read': 'metadata', upstream: [above.url] });
   const body =
     '{"aep":"0.1","id":"e0","type":"tool.requested","time":"2026-01-01T00:00:00Z","source":"aep://h/agent/a","agent":"a","session":"s","seq":0}';
   const { status } = await fetch(`${above.url}/events`, {

@@ -12,7 +12,7 @@ import { startRelay } from '../src/index.js';
 let relay: Awaited<ReturnType<typeof startRelay>>;
 
 beforeAll(async () => {
-  relay = await startRelay({ port: 0 });
+  relay = await startRelay({ port: 0, 'local-read': 'metadata' });
 });
 
 afterAll(() => relay.close());

@@ -25,7 +25,7 @@ const cancel = (id: string, session = 's1') =>
 
 describe('relay', () => {
   it('relay accepts Events by POST and WebSocket, and delivers them unchanged by SSE and WebSocket [B-049, B-051]', async () => {
-    const relay = await startRelay({ port: 0 });
+    const relay = await startRelay({ port: 0, 'local-read': 'metadata' });
     const events = buildSession(4);
     expect(await post(relay.url, events.slice(0, 2))).toBe(202);
     const emitter = connect(socketOf(relay.url), { role: 'emitter', identity: { agent: 'a1' } });
@@ -55,7 +55,7 @@ describe('relay', () => {
   });
 
   it('relay stores the configured number of Events per session, and reports a gap for older ones [B-097, B-099]', async () => {
-    const relay = await startRelay({ port: 0, buffer: 3 });
+    const relay = await startRelay({ port: 0, buffer: 3, 'local-read': 'metadata' });
     await post(relay.url, buildSession(9));
     const { capabilities } = (await (await fetch(`${relay.url}/events`)).json()) as {
       capabilities: { replay: unknown };

@@ -40,7 +40,7 @@ async function peer(
 
 describe('relay with a consumer that does not read', () => {
   it('relay keeps a slow consumer in limited memory, and later sends it every Event [B-179, B-180]', async () => {
-    const relay = await startRelay({ port: 0, 'queue-bytes': 65_536 });
+    const relay = await startRelay({ port: 0, 'local-read': 'metadata', 'queue-bytes': 65_536 });
     const slow = await peer(relay.url, []);
     slow.socket.pause();
     // More than the socket buffers of the system.

@@ -16,9 +16,12 @@ const script = (path: string): string => fileURLToPath(new URL(path, import.meta
 
 async function launched(path: string, flags: Readonly<Record<string, string>>): Promise<Running> {
   const process = launchNode(script(path), {
-    args: Object.entries({ port: '0', 'log-level': 'error', ...flags }).map(
-      ([key, value]) => `--${key}=${value}`,
-    ),
+    args: Object.entries({
+      port: '0',
+      'local-read': 'metadata',
+      'log-level': 'error',
+      ...flags,
+    }).map(([key, value]) => `--${key}=${value}`),
   });
   const match = await process.output(/ready at (http:\/\/[^:]+:(\d+))/);
   return { process, url: match[1] ?? '', port: Number(match[2]) };
@@ -103,7 +106,7 @@ export async function reading(
 ): Promise<{ relay: Endpoint } & WatchedLogger> {
   const watched = watchLogger();
   const relay = await startRelay(
-    { port: 0, upstream: upstreams, ...given },
+    { port: 0, 'local-read': 'metadata', upstream: upstreams, ...given },
     { logger: watched.logger },
   );
   await watched.until(/^reading from upstream/, upstreams.length);

@@ -128,16 +128,16 @@ describe('a token in the URL', () => {
 describe('without tokens', () => {
   const open = access();
 
-  it('callers on this machine can emit and observe', () => {
+  it('callers on this machine can emit, but not read', () => {
     const principal = open.admit(request(), 'emit');
     expect(principal.name).toBe('anonymous');
     expect(principal.authenticated).toBe(false);
-    expect([...principal.scopes]).toEqual(['emit', 'observe']);
-    expect(
-      verdict(() =>
-        open.admit(request({ host: '[::1]:4000', remoteAddress: '::ffff:127.0.0.1' }), 'observe'),
-      ),
-    ).toBe('passes');
+    expect([...principal.scopes]).toEqual(['emit']);
+    const local = request({ host: '[::1]:4000', remoteAddress: '::ffff:127.0.0.1' });
+    expect(verdict(() => open.admit(local, 'emit'))).toBe('passes');
+    for (const scope of ['observe', 'metrics'] as const) {
+      expect(() => open.admit(local, scope)).toThrow('reading needs a token');
+    }
   });
 
   it('callers on this machine cannot control [B-212, E-119]', () => {

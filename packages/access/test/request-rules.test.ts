@@ -102,7 +102,7 @@ describe('Host and Origin', () => {
     'Access with Host %j and Origin %j on a loopback address: %s',
     (host, origin, expected) => {
       for (const endpoint of [access(), access({ tokens: TOKENS })]) {
-        expect(verdict(() => endpoint.admit(info(host, origin), 'observe'))).toBe(expected);
+        expect(verdict(() => endpoint.admit(info(host, origin), 'emit'))).toBe(expected);
         expect(verdict(() => endpoint.checkOrigin(info(host, origin)))).toBe(expected);
         expect(verdict(() => endpoint.checkDiscovery(info(host, origin)))).toBe(expected);
       }

@@ -24,7 +24,14 @@ const dir = await tempDir();
 const { logger, messages: logged } = watchLogger();
 const start = (name: string, settings: CollectorSettings = {}) =>
   startCollector(
-    { port: 0, data: dir.file(name), plugins: [plugin], 'mqtt-port': 0, ...settings },
+    {
+      port: 0,
+      'local-read': 'metadata',
+      data: dir.file(name),
+      plugins: [plugin],
+      'mqtt-port': 0,
+      ...settings,
+    },
     { logger },
   );
 const collector = await start('data', { 'max-connections': 40 });
@@ -76,6 +83,16 @@ it('an UNSUBSCRIBE takes effect even if it arrives together with its SUBSCRIBE',
   ]);
   await client.publishAsync('aep/events', `${event('old').json}\n${event('new').json}`, { qos: 1 });
   await expect.poll(() => messages).toMatchObject([{ id: 'new' }]);
+});
+
+it('without local-read, a client without a token can send, and is told how to read', async () => {
+  await using closed = await start('closed', { 'local-read': 'off' });
+  const { endpoints } = (await (await fetch(`${closed.url}/events`)).json()) as {
+    endpoints: { mqtt: string };
+  };
+  await using client = connect(endpoints.mqtt);
+  await client.send(event('sent'));
+  await expect(Array.fromAsync(client.subscribe())).rejects.toThrow('--local-read');
 });
 
 it('a client without a token is told that its Events have no text', async () => {

@@ -130,12 +130,24 @@ describe('a request to /stream', () => {
   });
 
   it('/stream tells another user that it withholds text', async () => {
-    const access = new Access({ host: '127.0.0.1' });
+    const access = new Access({ host: '127.0.0.1', anonymousCeiling: 'metadata' });
     const stranger = access.admitPeer({ uid: 4_000_000_000 });
     access.admitPeer = () => stranger;
     const { peer } = await start({ access });
     const reply = await peer.request('/stream', { live: false });
     expect(await reply.text()).toBe('["withheld"]\n["closing","replay-complete"]\n');
+  });
+
+  it('/stream refuses another user by default, who can still send', async () => {
+    const access = new Access({ host: '127.0.0.1' });
+    const admitPeer = access.admitPeer.bind(access);
+    access.admitPeer = (_, scope) => admitPeer({ uid: 4_000_000_000 }, scope);
+    const { ask } = await start({ access });
+    expect(await ask('/events', line())).toMatchObject({ accepted: 1 });
+    expect(await ask('/stream', { live: false })).toMatchObject({
+      status: 403,
+      detail: expect.stringContaining('reading needs a token') as string,
+    });
   });
 
   it('/stream pings a quiet reader, and frees the place of one that leaves', async () => {

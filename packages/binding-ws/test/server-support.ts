@@ -194,7 +194,7 @@ export async function machine(options: MachineOptions = {}): Promise<Machine> {
   const clock = fakeClock();
   const wire = new FakeWire();
   const calls = { opened: 0, closed: 0 };
-  const access = new Access({ host: '127.0.0.1' });
+  const access = new Access({ host: '127.0.0.1', anonymousCeiling: 'metadata' });
   access.authenticate = () => options.principal ?? principal();
   const backend = createBackend({ hub, access, ...backendOptions(options.binding) });
   const caller = await backend.admit({ header: () => undefined, encrypted: false });
@@ -299,7 +299,7 @@ const open = new Set<() => Promise<void>>();
 
 export async function endpoint(options: EndpointOptions = {}): Promise<Endpoint> {
   const hub = newHub({ hubOptions: { ...options.hub }, buffer: { ...options.buffer } });
-  const access = new Access({ host: '127.0.0.1', ...options.access });
+  const access = new Access({ host: '127.0.0.1', anonymousCeiling: 'metadata', ...options.access });
   const backend = createBackend({ hub, access, ...backendOptions(options.ws) });
   const binding = new WebSocketBinding(backend, withLimits(backend, options.ws));
   const server = createServer().listen(0, '127.0.0.1');

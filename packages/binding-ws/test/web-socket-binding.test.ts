@@ -260,7 +260,7 @@ describe('the upgrade', () => {
 
   it('server answers 500 after an internal error, and informs the app', async () => {
     const rejections: RejectedRequest[] = [];
-    const access = new Access({ host: '127.0.0.1' });
+    const access = new Access({ host: '127.0.0.1', anonymousCeiling: 'metadata' });
     access.authenticate = () => {
       throw new Error('odd');
     };

@@ -20,6 +20,13 @@ describe('the error of a flush', () => {
       'network',
       'no answer (ECONNREFUSED)',
     ],
+    [
+      new Error('no answer', {
+        cause: new TypeError('fetch failed', { cause: new Error('bad port') }),
+      }),
+      'failed',
+      'no answer (fetch refuses this port, as browsers do. Run the server on another one)',
+    ],
     ['text', 'failed', 'text'],
     [undefined, 'failed', 'the transport failed'],
     [new Error('a\u001b[31m\nb\u202e'), 'failed', 'a [31m b '],

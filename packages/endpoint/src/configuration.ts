@@ -115,6 +115,7 @@ export interface PreparedEndpoint {
   readonly tls: TlsPair | undefined;
   readonly tokenFile: TokenFile | undefined;
   readonly owner: Owner | undefined;
+  readonly skipsLocalKey: boolean;
   readonly accessOptions: AccessOptions;
 }
 
@@ -137,7 +138,7 @@ export async function prepareEndpoint(configuration: Configuration): Promise<Pre
   for (const plugin of plugins) await checkValues(plugin, values);
   if (values.data !== undefined) await checkDataFolder(values.data);
   await store.check?.(values, plugins);
-  return { tls, tokenFile, owner, accessOptions };
+  return { tls, tokenFile, owner, skipsLocalKey: files.skipsLocalKey === true, accessOptions };
 }
 
 function checkDataFolder(data: string): Promise<void> {

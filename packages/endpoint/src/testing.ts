@@ -147,7 +147,7 @@ export async function startPlugins(
   });
   const endpoint = await startEndpoint({
     role: 'collector',
-    store: { ...store, tokenFiles: () => files, open },
+    store: { ...store, tokenFiles: () => ({ ...files, skipsLocalKey: true }), open },
     plugins: [probe, ...plugins],
     sources: { ...sources, options },
     logger,

@@ -52,7 +52,7 @@ function createJournal() {
       },
     },
     plugins,
-    sources: { options: { port: 0, 'shutdown-ms': 0, ...values } },
+    sources: { options: { port: 0, 'local-read': 'metadata', 'shutdown-ms': 0, ...values } },
   });
   return { calls, plugin, options };
 }

@@ -30,7 +30,13 @@ export async function serve(
   const [tokenFile, ownerTokenFile] = [dir.file('tokens'), dir.file('owner')];
   if (tokens.length > 0) await replaceFile(tokenFile, tokens.join(''));
   const watched = watchLogger();
-  const options = { port: 0, data: dir.path, 'shutdown-ms': 0, ...values };
+  const options = {
+    port: 0,
+    'local-read': 'metadata',
+    data: dir.path,
+    'shutdown-ms': 0,
+    ...values,
+  };
   const endpoint = await startEndpoint({
     role: 'relay',
     store: {

@@ -18,7 +18,9 @@ const hello = definePlugin({
 
 /** Starts an endpoint, and returns what a stranger gets and what the owner is told. */
 async function visit(data: string) {
-  await using endpoint = await startPlugins([hello], { settings: { data } });
+  await using endpoint = await startPlugins([hello], {
+    settings: { data, 'local-read': 'metadata' },
+  });
   const { status } = await endpoint.call('GET /hello', { as: 'anonymous' });
   return { status, notices: endpoint.host.notices.list().map(({ id }) => id) };
 }

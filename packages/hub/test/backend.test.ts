@@ -14,7 +14,7 @@ const NEVER = new AbortController().signal;
 
 function setUp(options: Partial<BackendOptions> = {}) {
   const hub = createHub();
-  const access = new Access({ host: '127.0.0.1' });
+  const access = new Access({ host: '127.0.0.1', anonymousCeiling: 'metadata' });
   return { hub, backend: createBackend({ hub, access, ...options }) };
 }
 
@@ -107,7 +107,7 @@ it.each([
 });
 
 it("a sender's requests share its part of the memory, and leave room for others", async () => {
-  const access = new Access({ host: '127.0.0.1' });
+  const access = new Access({ host: '127.0.0.1', anonymousCeiling: 'metadata' });
   access.authenticate = ({ header }) => ({ ...EVERYTHING, name: header('x-user') ?? '' });
   const { backend } = setUp({ access, maxPendingBytes: 100, maxBodyBytes: 10 });
   const admit = (user: string) =>

@@ -157,8 +157,19 @@ describe('without options', () => {
     expect((await post(create(), buildWire().json, headers, env)).status).toBe(status);
   });
 
-  it('readers get no text', async () => {
-    await using client = connectHttp(await create().listen(0));
+  it.each([
+    ['SSE', connectHttp],
+    ['WebSocket', connect],
+  ])('callers can send, and a reader by %s is told what to set', async (_, open) => {
+    await using client = open(await create().listen(0));
+    await client.send(buildEvent());
+    await expect(first(client.subscribe({ from: 'all' }))).rejects.toThrow(
+      /set anonymous: \['emit', 'observe'\].* a first token also closes anonymous sending/,
+    );
+  });
+
+  it('anonymous lets readers in, but gives them no text', async () => {
+    await using client = connectHttp(await create({ anonymous: ['emit', 'observe'] }).listen(0));
     const data = { message: 'private' };
     await client.send(buildEvent({ type: 'progress.status', capture: 'redacted', data }));
     expect((await first(client.subscribe({ from: 'all' })))?.data).toEqual({});
@@ -256,7 +267,7 @@ it('a stream ends when its token is replaced', async () => {
 });
 
 it('close ends open streams and frees the port', async () => {
-  const aep = create();
+  const aep = create({ anonymous: ['observe'] });
   const url = await aep.listen(0);
   const body = (await fetch(`${url}/stream`)).text();
   await aep.close();

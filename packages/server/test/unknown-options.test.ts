@@ -84,7 +84,7 @@ it("an open socket's subscribe refuses an unknown option", async () => {
 });
 
 it("a binding's query can be passed on to a buffer, a stream or a client", async () => {
-  await using aep = createServer();
+  await using aep = createServer({ anonymousCeiling: 'metadata' });
   const base = await aep.listen(0);
   const wire = buildWire();
   await postEvents(`${base}/events`, wire);

@@ -110,12 +110,14 @@ it('monitor answers as recorded in answers.txt, byte for byte', async () => {
   const limits = { 'max-batch': 5, 'max-body-bytes': 4000, 'max-event-bytes': 2000 };
   const open = await startMonitor({
     port: 0,
+    'local-read': 'metadata',
     data: folder.file('open'),
     spool: 'off',
     ...limits,
   });
   const closed = await startMonitor({
     port: 0,
+    'local-read': 'metadata',
     data: folder.file('closed'),
     spool: 'off',
     'token-file': tokens,

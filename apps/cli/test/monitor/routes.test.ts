@@ -14,6 +14,7 @@ beforeAll(async () => {
   dir = await tempDir();
   monitor = await startMonitor({
     port: 0,
+    'local-read': 'metadata',
     data: dir.path,
     'max-batch': 50,
     'max-event-bytes': 2048,
@@ -215,7 +216,12 @@ it.each(['text/plain', 'application/x-www-form-urlencoded', 'multipart/form-data
 
 it('monitor stores hook calls and records only up to its capture level [B-185]', async () => {
   await using data = await tempDir();
-  const strict = await startMonitor({ port: 0, data: data.path, capture: 'none' });
+  const strict = await startMonitor({
+    port: 0,
+    'local-read': 'metadata',
+    data: data.path,
+    capture: 'none',
+  });
   const send = (body: string, type: string): Promise<Response> =>
     fetch(`${strict.url}/hooks/claude-code`, {
       method: 'POST',

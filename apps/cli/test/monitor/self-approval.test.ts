@@ -7,7 +7,9 @@ import { type IncomingMessage, request } from 'node:http';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
 
+import { findLocalKey } from '@aepkit/access/internal/local-key';
 import { ownerTokenFile, proveOwner, readOwnerToken } from '@aepkit/access/internal/owner-token';
+import { stateFolder } from '@aepkit/config/internal/folders';
 import { addToken, createToken } from '@aepkit/access/internal/token-store';
 import { connect } from '@aepkit/client';
 import { createDispatcher } from '@aepkit/client/control';
@@ -83,7 +85,9 @@ it('nothing that an agent can read lets it allow its own prompt, while its owner
   const secrets = new Set([...(await findSecrets(dir.path)), ...(await findSecrets(homedir()))]);
   expect(secrets).toContain(fileToken);
   const agentKey = await readFile(join(monitor.data, 'hook/agent-key'), 'utf8');
+  const localKey = await findLocalKey(stateFolder(), new URL(monitor.url), fetch);
   const knownTokens = new Map([
+    [localKey?.token, '403 insufficient-scope'],
     [fileToken, '403 proof-needed'],
     [(JSON.parse(agentKey) as { token: string }).token, '403 insufficient-scope'],
   ]);

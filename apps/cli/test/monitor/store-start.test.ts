@@ -6,7 +6,12 @@ import { ndjson, post } from './support.js';
 
 it("the monitor's store starts with its oldest Event, even if that was imported last", async () => {
   await using dir = await tempDir();
-  const monitor = await startMonitor({ port: 0, data: dir.path, spool: 'off' });
+  const monitor = await startMonitor({
+    port: 0,
+    'local-read': 'metadata',
+    data: dir.path,
+    spool: 'off',
+  });
   try {
     const events = [9000, 7000].map((ms) =>
       buildWire({ session: `s${ms}`, time: new Date(ms).toISOString() }),

@@ -17,7 +17,7 @@ export async function launchMonitor(
 ): Promise<RunningMonitor> {
   const script = fileURLToPath(new URL('../fixtures/run-monitor.mjs', import.meta.url));
   const process = launchNode(script, {
-    args: [JSON.stringify({ port: '0', 'log-level': 'error', ...flags })],
+    args: [JSON.stringify({ port: '0', 'local-read': 'metadata', 'log-level': 'error', ...flags })],
   });
   const match = await process.output(/ready at (http:\/\/[^:]+:(\d+))/);
   return { process, url: match[1] ?? '', port: Number(match[2]) };

@@ -16,7 +16,7 @@ async function startBelow({ url }: { readonly url: string }, data: string) {
 
 it('a collector reports what its upstream dropped while it was down', async () => {
   await using dir = await tempDir();
-  const top = await startRelay({ port: 0, buffer: 2 });
+  const top = await startRelay({ port: 0, 'local-read': 'metadata', buffer: 2 });
   onTestFinished(() => top.close());
   const events = buildSession(9);
   await post(top.url, events.slice(0, 2));

@@ -35,7 +35,7 @@ async function stub(document: (url: string) => object): Promise<{ url: string; s
 
 describe('relay with an upstream', () => {
   it('relay forwards stored and new Events byte for byte, and lists its upstreams', async () => {
-    const top = await startRelay({ port: 0 });
+    const top = await startRelay({ port: 0, 'local-read': 'metadata' });
     const events = buildSession(5, { data: { tool: { name: 'é 👩‍💻' }, n: 1e2 } });
     expect(await post(top.url, events.slice(0, 3))).toBe(202);
     const { relay } = await reading([top.url]);
@@ -50,7 +50,10 @@ describe('relay with an upstream', () => {
   });
 
   it('relay reads from several upstreams, each in order', async () => {
-    const tops = await Promise.all([startRelay({ port: 0 }), startRelay({ port: 0 })]);
+    const tops = await Promise.all([
+      startRelay({ port: 0, 'local-read': 'metadata' }),
+      startRelay({ port: 0, 'local-read': 'metadata' }),
+    ]);
     for (const [index, { url }] of tops.entries()) {
       await post(url, buildSession(20, { session: `s${index}` }));
     }
@@ -67,7 +70,7 @@ describe('relay with an upstream', () => {
   });
 
   it('relay uses SSE if the upstream has no WebSocket', async () => {
-    const top = await startRelay({ port: 0 });
+    const top = await startRelay({ port: 0, 'local-read': 'metadata' });
     await post(top.url, buildSession(2));
     const front = createServer((request, response) => {
       void fetch(`${top.url}${request.url ?? '/'}`).then(
@@ -184,7 +187,7 @@ describe('relay with an upstream', () => {
     const port = await reservePort();
     const watch = watchLogger();
     const relay = await startRelay(
-      { port: 0, upstream: [`http://127.0.0.1:${String(port)}`] },
+      { port: 0, 'local-read': 'metadata', upstream: [`http://127.0.0.1:${String(port)}`] },
       { logger: watch.logger },
     );
     await watch.until(/^the upstream is not responding/);
@@ -202,7 +205,10 @@ describe('relay with an upstream', () => {
   it('relay uses the token for its upstream, and never logs it', async () => {
     const top = await startRelay({ port: 0, token: TOKEN });
     const watch = watchLogger();
-    const without = await startRelay({ port: 0, upstream: [top.url] }, { logger: watch.logger });
+    const without = await startRelay(
+      { port: 0, 'local-read': 'metadata', upstream: [top.url] },
+      { logger: watch.logger },
+    );
     await watch.until(/^cannot read from this upstream/);
     expect([...without.service(UPSTREAMS)!().values()]).toEqual(['rejected']);
     expect(JSON.stringify(watch.messages)).not.toContain(TOKEN);
@@ -375,7 +381,10 @@ describe('relay with an unusable upstream', () => {
   ])('relay logs the reason if the upstream %s', async (_, document, reason) => {
     const { url, server } = await stub(document);
     const watch = watchLogger();
-    const relay = await startRelay({ port: 0, upstream: [url] }, { logger: watch.logger });
+    const relay = await startRelay(
+      { port: 0, 'local-read': 'metadata', upstream: [url] },
+      { logger: watch.logger },
+    );
     const said = await watch.until(/^cannot read from this upstream/);
     expect(said).toMatchObject({
       upstream: `${url}/`,
@@ -387,9 +396,14 @@ describe('relay with an unusable upstream', () => {
 });
 
 it('a relay beyond a watermark stops although Events of its upstream wait', async () => {
-  const upstream = await startRelay({ port: 0 });
+  const upstream = await startRelay({ port: 0, 'local-read': 'metadata' });
   await post(upstream.url, buildSession(1));
-  const relay = await startRelay({ port: 0, upstream: [upstream.url], 'max-memory-mb': 1 });
+  const relay = await startRelay({
+    port: 0,
+    'local-read': 'metadata',
+    upstream: [upstream.url],
+    'max-memory-mb': 1,
+  });
   const readMetrics = async () => (await fetch(`${relay.url}/metrics`)).text();
   await expect.poll(readMetrics).toMatch(/"rejected"\} [1-9]/);
   expect(await readMetrics()).toContain('aep_upstreams{state="open"} 1');
@@ -398,7 +412,7 @@ it('a relay beyond a watermark stops although Events of its upstream wait', asyn
 });
 
 it('a consumer that stops after each Event of its first replay gets each one once', async () => {
-  const relay = await startRelay({ port: 0 });
+  const relay = await startRelay({ port: 0, 'local-read': 'metadata' });
   onTestFinished(() => relay.close());
   const [first, late, third] = buildSession(3) as [WireEvent, WireEvent, WireEvent];
   const events = [first, third, late];

@@ -93,7 +93,10 @@ export async function startMonitor({ home }: Aep, settings: MonitorSettings = {}
 }
 
 /** Stores the Events of one session, each with its text, in this order. */
-export async function postEvents({ url }: TestMonitor, events: readonly EventOverrides[]) {
+export async function postEvents(
+  { url }: { readonly url: string },
+  events: readonly EventOverrides[],
+) {
   const common = { capture: 'redacted', run: 'r1', time: new Date().toISOString() };
   const response = await fetch(`${url}/events`, {
     method: 'POST',

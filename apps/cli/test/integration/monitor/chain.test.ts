@@ -7,7 +7,12 @@ import { ndjson, post, readLive, readReplay } from '../../monitor/support.js';
 it('a monitor stores the Events of another one byte for byte, and gets none twice after a restart [E-002]', async () => {
   await using first = await tempDir();
   await using second = await tempDir();
-  const near = await startMonitor({ port: 0, data: first.path, spool: 'off' });
+  const near = await startMonitor({
+    port: 0,
+    'local-read': 'metadata',
+    data: first.path,
+    spool: 'off',
+  });
   const events = buildSession(6, {
     session: 'chained',
     data: { tool: { name: 'shell' }, n: 1e2, text: 'é 👩‍💻' },
@@ -18,7 +23,7 @@ it('a monitor stores the Events of another one byte for byte, and gets none twic
   const far = async () => {
     const { logger, until } = watchLogger();
     const monitor = await startMonitor(
-      { port: 0, data: second.path, spool: 'off', upstream: [near.url] },
+      { port: 0, 'local-read': 'metadata', data: second.path, spool: 'off', upstream: [near.url] },
       { logger },
     );
     await until(/^reading from upstream/);
@@ -40,7 +45,7 @@ it('a monitor stores the Events of another one byte for byte, and gets none twic
 
 it('a request from an upstream says to answer it there', async () => {
   await using home = await tempDir();
-  const settings = { port: 0, spool: 'off' } as const;
+  const settings = { port: 0, 'local-read': 'metadata', spool: 'off' } as const;
   const near = await startMonitor({ ...settings, data: home.file('near') });
   const data = { kind: 'permission', prompt: 'make', respond_via: ['control'] };
   await post(near.url, ndjson([buildWire({ type: 'attention.requested', data })]));

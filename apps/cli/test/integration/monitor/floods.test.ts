@@ -11,7 +11,13 @@ let owner: Record<string, string>;
 
 beforeAll(async () => {
   dir = await tempDir();
-  const settings = { port: 0, data: dir.path, capture: 'redacted', 'max-connections': 40 } as const;
+  const settings = {
+    port: 0,
+    'local-read': 'metadata',
+    data: dir.path,
+    capture: 'redacted',
+    'max-connections': 40,
+  } as const;
   monitor = await startMonitor(settings);
   owner = await asOwner({ data: dir.path });
 });

@@ -16,7 +16,12 @@ it('a monitor that is killed while it follows a log loses no Event', async () =>
   await expect.poll(async () => (await readReplay(killed.url)).data.length).toBeGreaterThan(0);
   await killed.process.stop('SIGKILL');
 
-  const monitor = await startMonitor({ port: 0, data, follow: [dir.file('logs')] });
+  const monitor = await startMonitor({
+    port: 0,
+    'local-read': 'metadata',
+    data,
+    follow: [dir.file('logs')],
+  });
   await expect.poll(async () => (await readReplay(monitor.url)).data.length).toBe(events.length);
   await monitor.close();
 });

@@ -18,6 +18,7 @@ const dir = await tempDir();
 const webhook = await receiver();
 const monitor = await startMonitor({
   port: 0,
+  'local-read': 'metadata',
   data: dir.path,
   'guardrail-failures': 2,
   'guardrail-turn-usd': 5,

@@ -19,6 +19,7 @@ it('shows a run of the AI SDK that knows only the address of the monitor', async
   onTestFinished(dir.remove);
   const monitor = await startMonitor({
     port: 0,
+    'local-read': 'metadata',
     data: dir.path,
     spool: 'off',
     capture: 'redacted',
@@ -86,7 +87,12 @@ it('[E-127, G-031, G-032] exports hook calls without their text, also after kill
   await first.process.stop('SIGKILL');
 
   isAnswering = true;
-  const second = await startMonitor({ ...flags, port: 0, 'otlp-signals': ['traces', 'logs'] });
+  const second = await startMonitor({
+    ...flags,
+    port: 0,
+    'local-read': 'metadata',
+    'otlp-signals': ['traces', 'logs'],
+  });
   // It sends what is left before it closes.
   await second.close();
   const spans = bodies.traces.flatMap((body) => decodeTraces(body, 'protobuf').spans);

@@ -49,6 +49,7 @@ it(
       await using dir = await tempDir();
       const monitor = await startMonitor({
         port: 0,
+        'local-read': 'metadata',
         data: dir.path,
         spool: 'off',
         capture,

@@ -7,7 +7,12 @@ import { ndjson, post, readLive, readReplay } from '../../monitor/support.js';
 describe('--buffer', () => {
   it('monitor announces the size of its replay buffer, and replays exactly that many Events by position [B-097, B-104, B-106, B-213, B-045, B-100]', async () => {
     await using dir = await tempDir();
-    const monitor = await startMonitor({ port: 0, data: dir.path, buffer: 8 });
+    const monitor = await startMonitor({
+      port: 0,
+      'local-read': 'metadata',
+      data: dir.path,
+      buffer: 8,
+    });
     const events = buildSession(20, { session: 's' });
     await post(monitor.url, ndjson(events));
     const discovery = (await (await fetch(`${monitor.url}/events`)).json()) as {
@@ -33,7 +38,12 @@ describe('--buffer', () => {
 
   it('a replay has no marker for a session without missing Events', async () => {
     await using dir = await tempDir();
-    const monitor = await startMonitor({ port: 0, data: dir.path, buffer: 8 });
+    const monitor = await startMonitor({
+      port: 0,
+      'local-read': 'metadata',
+      data: dir.path,
+      buffer: 8,
+    });
     await post(monitor.url, ndjson(buildSession(8, { session: 's' })));
     for (let seq = 0; seq < 12; seq += 1) {
       expect(
@@ -55,7 +65,7 @@ describe('a replay of 100,000 Events', () => {
 
   beforeAll(async () => {
     dir = await tempDir();
-    monitor = await startMonitor({ port: 0, data: dir.path });
+    monitor = await startMonitor({ port: 0, 'local-read': 'metadata', data: dir.path });
     const severities = ['debug', 'info', 'notice', 'warning', 'error', 'critical'];
     for (let first = 0; first < COUNT; first += 5000) {
       const events = Array.from({ length: 5000 }, (_, index) => {

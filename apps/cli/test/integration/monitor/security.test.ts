@@ -52,7 +52,13 @@ await mkdir(home.file('page'), { mode: 0o700 });
 await writeFile(home.file('page/index.html'), '<html></html>', { mode: 0o600 });
 const logged = vi.fn();
 const monitor = await startMonitor(
-  { port: 0, data: home.file('data'), capture: 'full', 'max-body-bytes': 100_000 },
+  {
+    port: 0,
+    'local-read': 'metadata',
+    data: home.file('data'),
+    capture: 'full',
+    'max-body-bytes': 100_000,
+  },
   { logger: { debug: logged, info: logged, warn: logged, error: logged }, page: home.file('page') },
 );
 const key = (await proveOwner(ownerTokenFile(monitor.data)))?.token ?? '';

@@ -10,7 +10,9 @@ import { identityPlugin } from '../../../src/plugins/identity/index.js';
 import { startPlugins } from '../../../src/testing.js';
 
 const start = (settings: Record<string, unknown>) =>
-  startPlugins([httpPlugin, identityPlugin], { settings });
+  startPlugins([httpPlugin, identityPlugin], {
+    settings: { 'local-read': 'metadata', ...settings },
+  });
 
 const dir = await tempDir();
 const [acme, forger] = await Promise.all([createKeyPair('acme'), createKeyPair('acme')]);

@@ -29,7 +29,9 @@ async function start(at: 'fan-out' | 'ingest'): Promise<TestEndpoint> {
   onTestFinished(() => dir.remove());
   await writeFile(dir.file('secrets'), 'our-own-word\n');
   const settings = { 'redact-at': at, 'redact-file': dir.file('secrets') };
-  return startPlugins([httpPlugin, redactPlugin], { settings });
+  return startPlugins([httpPlugin, redactPlugin], {
+    settings: { 'local-read': 'metadata', ...settings },
+  });
 }
 
 async function postEvents(endpoint: TestEndpoint): Promise<void> {

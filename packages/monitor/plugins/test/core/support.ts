@@ -12,7 +12,10 @@ export function startHistory(
   more: readonly Plugin[] = [],
 ): Promise<TestEndpoint> {
   const plugins = [httpPlugin, apiPlugin, historyApiPlugin, ...more];
-  return startPlugins(plugins, { settings, store: historyStore });
+  return startPlugins(plugins, {
+    settings: { 'local-read': 'metadata', ...settings },
+    store: historyStore,
+  });
 }
 
 /** Posts Events, without a token unless `headers` has one. */

@@ -43,7 +43,11 @@ export async function startLive(
       ...LIVE_PLUGINS,
       ...after,
     ],
-    { ...options, store: historyStore, settings: { spool: 'off', ...settings } },
+    {
+      ...options,
+      store: historyStore,
+      settings: { spool: 'off', 'local-read': 'metadata', ...settings },
+    },
   );
   const history = endpoint.service(HISTORY)!;
   // Some tests change the home folder afterwards.

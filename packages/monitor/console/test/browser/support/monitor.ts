@@ -130,7 +130,13 @@ export class TestMonitor implements AsyncDisposable {
       main: '/aep.js',
     };
     this.#running = await startMonitor(
-      { port, data: this.#home.file('data'), 'shutdown-ms': 10, ...this.#settings },
+      {
+        port,
+        data: this.#home.file('data'),
+        'shutdown-ms': 10,
+        'local-read': 'metadata',
+        ...this.#settings,
+      },
       { program, page: consoleFolder() },
     );
     this.#token = (await proveOwner(ownerTokenFile(this.data)))?.token ?? '';

@@ -26,7 +26,7 @@ async function start() {
   await writeFile(page.file('service-worker.js'), 'registration.showNotification()');
   const endpoint = await startPlugins(
     [apiPlugin, settingsPlugin, browserKeysPlugin, historyApiPlugin, createPagePlugin(page.path)],
-    { store: historyStore, settings: { 'public-url': [ORIGIN] } },
+    { store: historyStore, settings: { 'public-url': [ORIGIN], 'local-read': 'metadata' } },
   );
   onTestFinished(() => endpoint.close());
 

@@ -26,13 +26,16 @@ async function start(sender = OWNER) {
   live.set(NAME, { process: 'agent' });
   const focusPane = vi.fn(() => Promise.resolve(true));
   const findPane = vi.spyOn(panes, 'findPane').mockResolvedValue(fakePane({ focus: focusPane }));
-  const endpoint = await startPlugins([
-    apiPlugin,
-    fakeService(HISTORY, { sessions: fakeSessions(() => [summary]) }),
-    fakeService(LIVE_SESSIONS, live),
-    fakeService(DATA_FOLDER, '/nowhere'),
-    terminalPlugin,
-  ]);
+  const endpoint = await startPlugins(
+    [
+      apiPlugin,
+      fakeService(HISTORY, { sessions: fakeSessions(() => [summary]) }),
+      fakeService(LIVE_SESSIONS, live),
+      fakeService(DATA_FOLDER, '/nowhere'),
+      terminalPlugin,
+    ],
+    { settings: { 'local-read': 'metadata' } },
+  );
   onTestFinished(async () => {
     findPane.mockRestore();
     await endpoint.close();

@@ -1,0 +1,17 @@
+import { ROUTES } from '@aepkit/model/api';
+import { startMonitor } from '@aepkit/monitor-plugins/monitor';
+import { tempDir } from '@aepkit/testkit';
+import { expect, it } from 'vitest';
+
+it('by default, a caller without a key can read nothing but its own uplink position, and the contract', async () => {
+  await using dir = await tempDir();
+  await using monitor = await startMonitor({ port: 0, data: dir.path, 'shutdown-ms': 0 });
+  const paths = Object.keys(ROUTES).flatMap((name) => /^GET (.*)/.exec(name)?.[1] ?? []);
+  const admitted: string[] = [];
+  for (const path of [...paths, '/stream', '/metrics']) {
+    const { status, body } = await fetch(monitor.url + path.replaceAll(/\{\w+\}/g, '1'));
+    await body?.cancel();
+    if (status !== 403) admitted.push(`${status} ${path}`);
+  }
+  expect(admitted).toEqual(['200 /api/uplinks/{id}', '200 /api/openapi.json']);
+});
