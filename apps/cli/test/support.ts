@@ -59,13 +59,14 @@ export function aepIn(home: string): Aep {
   };
 }
 
-/** Starts `aep monitor`, and returns its URL. */
+/** Starts `aep monitor`, and returns its URL. Tests can read its metadata without a token. */
 export async function startMonitor(
   aep: Aep,
   args: readonly string[] = [],
   env: Readonly<Record<string, string>> = {},
 ): Promise<{ url: string; port: string; process: Launched }> {
-  const process = aep.start(['monitor', '--port', '0', '--log-level', 'error', ...args], env);
+  const flags = ['--port', '0', '--log-level', 'error', '--local-read', 'metadata'];
+  const process = aep.start(['monitor', ...flags, ...args], env);
   const match = await process.output(/ready at (http:\/\/127\.0\.0\.1:(\d+))/);
   return { url: match[1] ?? '', port: match[2] ?? '', process };
 }

@@ -9,10 +9,10 @@ import { join } from 'node:path';
 
 import { findLocalKey } from '@aepkit/access/internal/local-key';
 import { ownerTokenFile, proveOwner, readOwnerToken } from '@aepkit/access/internal/owner-token';
-import { stateFolder } from '@aepkit/config/internal/folders';
 import { addToken, createToken } from '@aepkit/access/internal/token-store';
 import { connect } from '@aepkit/client';
 import { createDispatcher } from '@aepkit/client/control';
+import { stateFolder } from '@aepkit/config/internal/folders';
 import type { AepEvent } from '@aepkit/envelope';
 import { ROUTES } from '@aepkit/model/api';
 import { createClient } from '@aepkit/model/api/client';

@@ -110,7 +110,7 @@ describe('relay with an upstream', () => {
 
   it('relay forwards redelivered Events, but not those that a replay repeats after a reconnect [B-110]', async () => {
     const port = await reservePort();
-    let top = await startRelay({ port });
+    let top = await startRelay({ port, 'local-read': 'metadata' });
     const events = buildSession(3);
     await post(top.url, events);
     const { relay, until } = await reading([top.url]);
@@ -120,7 +120,7 @@ describe('relay with an upstream', () => {
     expect(seqs(await lines.until((all) => all.length === 4))).toEqual([0, 1, 2, 0]);
     await top.close();
     await until(/^lost the connection/);
-    top = await startRelay({ port });
+    top = await startRelay({ port, 'local-read': 'metadata' });
     await post(top.url, events);
     await until(/^reading from upstream/, 2);
     await post(top.url, [...buildSession(1, { first: 3 }), ...events.slice(1, 2)]);
@@ -193,7 +193,7 @@ describe('relay with an upstream', () => {
     await watch.until(/^the upstream is not responding/);
     expect([...relay.service(UPSTREAMS)!().values()]).toEqual(['connecting']);
     expect(await post(relay.url, buildSession(1))).toBe(202);
-    const top = await startRelay({ port });
+    const top = await startRelay({ port, 'local-read': 'metadata' });
     await watch.until(/^reading from upstream/);
     expect(
       watch.messages.filter(([message]) => message.includes('is not responding')),
@@ -219,7 +219,7 @@ describe('relay with an upstream', () => {
 
   it('relay carries on after the upstream has rejected it for a while', async () => {
     const port = await reservePort();
-    let top = await startRelay({ port });
+    let top = await startRelay({ port, 'local-read': 'metadata' });
     const events = buildSession(4);
     await post(top.url, events.slice(0, 3));
     const { relay, until } = await reading([top.url]);
@@ -232,7 +232,7 @@ describe('relay with an upstream', () => {
       reason: expect.stringMatching(/unauthorized/) as string,
     });
     await top.close();
-    top = await startRelay({ port });
+    top = await startRelay({ port, 'local-read': 'metadata' });
     await post(top.url, events.slice(3));
     await until(/^reading from upstream/, 2);
     expect(seqs(await lines.until((all) => all.length === 4))).toEqual([0, 1, 2, 3]);
@@ -241,14 +241,14 @@ describe('relay with an upstream', () => {
 
   it('relay reports Events that the upstream has dropped to connected and returning clients [B-100]', async () => {
     const port = await reservePort();
-    let top = await startRelay({ port, buffer: 5 });
+    let top = await startRelay({ port, 'local-read': 'metadata', buffer: 5 });
     await post(top.url, buildSession(4, { first: 1 }));
     const { relay, until } = await reading([top.url]);
     const live = await stream(relay.url, { from: 'all' });
     await live.until((all) => all.length === 4);
     await top.close();
     await until(/^lost the connection/);
-    top = await startRelay({ port, buffer: 5 });
+    top = await startRelay({ port, 'local-read': 'metadata', buffer: 5 });
     await post(top.url, buildSession(20, { first: 5 }));
     expect(seqs(await live.until((all) => all.length === 10))).toEqual([
       1,
@@ -282,7 +282,7 @@ describe('relays that would form a loop', () => {
     const port = await reservePort();
     const watch = watchLogger();
     const relay = await startRelay(
-      { port, upstream: [`http://127.0.0.1:${String(port)}`] },
+      { port, 'local-read': 'metadata', upstream: [`http://127.0.0.1:${String(port)}`] },
       { logger: watch.logger },
     );
     expect(await watch.until(/^cannot read from this upstream/)).toMatchObject({
@@ -295,7 +295,7 @@ describe('relays that would form a loop', () => {
     const port = await reservePort();
     const last = watchLogger();
     const [a, b] = [
-      await startRelay({ port }),
+      await startRelay({ port, 'local-read': 'metadata' }),
       await reading([`http://127.0.0.1:${String(port)}`]),
     ];
     const c = await reading([b.relay.url]);
@@ -303,7 +303,10 @@ describe('relays that would form a loop', () => {
     // finds itself in the chain yet.
     await a.close();
     await b.until(/^lost the connection/);
-    const closing = await startRelay({ port, upstream: [c.relay.url] }, { logger: last.logger });
+    const closing = await startRelay(
+      { port, 'local-read': 'metadata', upstream: [c.relay.url] },
+      { logger: last.logger },
+    );
     const refused = await Promise.race(
       [last, b, c].map((each) => each.until(/^cannot read from this upstream/)),
     );
@@ -326,7 +329,11 @@ describe('relays that would form a loop', () => {
     const relays = await Promise.all(
       ports.map((port, index) =>
         startRelay(
-          { port, upstream: [`http://127.0.0.1:${String(ports[(index + 1) % count])}`] },
+          {
+            port,
+            'local-read': 'metadata',
+            upstream: [`http://127.0.0.1:${String(ports[(index + 1) % count])}`],
+          },
           { logger: watches[index]!.logger },
         ),
       ),

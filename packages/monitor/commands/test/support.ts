@@ -84,7 +84,7 @@ export async function startMonitor({ home }: Aep, settings: MonitorSettings = {}
   const borrowed = borrowEnv(cleanEnv(home));
   const sources = { env: borrowed.env, userConfig: settingsFile() };
   const monitor = await start(
-    { port: 0, 'shutdown-ms': 0, ...settings },
+    { port: 0, 'shutdown-ms': 0, 'local-read': 'metadata', ...settings },
     { program: { sources, hookCommand, main } },
   );
   let closed: Promise<void> | undefined;

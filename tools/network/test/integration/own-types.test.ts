@@ -7,7 +7,7 @@ import { expect, it, onTestFinished } from 'vitest';
 const TYPE = 'x.shop.message.sent';
 
 async function readOwnType(ceiling: 'redacted' | 'full', options?: { anonymousCeiling: 'full' }) {
-  const server = createServer(options);
+  const server = createServer({ anonymousCeiling: 'metadata', ...options });
   onTestFinished(() => server.close());
   const url = await server.listen(0);
   const emitter = createEmitter({ agent: 'bot', ceiling, transport: httpTransport({ url }) });

@@ -178,7 +178,7 @@ it("the collector's README puts its stored and new Events on a page", async () =
   const steps = [
     { command: collector, output: 'collector ready at …' },
     { command: `${emit} events.jsonl`, output: '3 accepted' },
-    { command: `${monitor} &`, output: 'monitor ready at …' },
+    { command: `${monitor} --local-read metadata &`, output: 'monitor ready at …' },
     { command: `${emit} --type progress.status --session later`, output: '1 accepted' },
   ];
   const ports = await follow(steps, await createWorkspace());

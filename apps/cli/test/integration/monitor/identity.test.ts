@@ -21,20 +21,20 @@ const LINES = [
 describe('bytes in are bytes out', () => {
   it('Events are byte-identical in live and replayed streams, also after a restart', async () => {
     await using dir = await tempDir();
-    let monitor = await startMonitor({ port: 0, data: dir.path });
+    let monitor = await startMonitor({ port: 0, 'local-read': 'metadata', data: dir.path });
     const live = readLive(await fetch(`${monitor.url}/stream`), LINES.length);
     expect((await post(monitor.url, `${LINES.join('\n')}\n`)).status).toBe(202);
     expect(await live).toEqual(LINES);
     expect((await readReplay(monitor.url)).data).toEqual(LINES);
     await monitor.close();
-    monitor = await startMonitor({ port: 0, data: dir.path });
+    monitor = await startMonitor({ port: 0, 'local-read': 'metadata', data: dir.path });
     expect((await readReplay(monitor.url)).data).toEqual(LINES);
     await monitor.close();
   });
 
   it('Events stay byte-identical when characters are split across packets', async () => {
     await using dir = await tempDir();
-    const monitor = await startMonitor({ port: 0, data: dir.path });
+    const monitor = await startMonitor({ port: 0, 'local-read': 'metadata', data: dir.path });
     const body = Buffer.from(LINES[2] ?? '');
     const client = await rawClient(monitor.port);
     client.socket.setNoDelay(true);
@@ -55,7 +55,7 @@ describe('bytes in are bytes out', () => {
 
   it('a pretty-printed Event loses only its line breaks and the white space around it', async () => {
     await using dir = await tempDir();
-    const monitor = await startMonitor({ port: 0, data: dir.path });
+    const monitor = await startMonitor({ port: 0, 'local-read': 'metadata', data: dir.path });
     const pretty = `\n  ${(LINES[0] ?? '').replaceAll(',"', ',\r\n  "')}\n`;
     expect((await post(monitor.url, pretty, { 'content-type': 'application/json' })).status).toBe(
       202,

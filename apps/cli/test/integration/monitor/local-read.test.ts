@@ -40,9 +40,14 @@ async function readAll(url: string, token?: string): Promise<string[]> {
 }
 
 describe('a program on this machine without a token', () => {
-  it('a client without a token reads names and numbers, and the owner also text', async () => {
+  it('with local-read metadata, a client without a token reads names and numbers, and the owner also text', async () => {
     await using dir = await tempDir();
-    const monitor = await startMonitor({ port: 0, data: dir.path, spool: 'off' });
+    const monitor = await startMonitor({
+      port: 0,
+      data: dir.path,
+      spool: 'off',
+      'local-read': 'metadata',
+    });
     await post(monitor.url, `${event.json}\n`);
     const seen = await readAll(monitor.url);
     expect(seen.map((text) => [text.includes('s1'), text.includes(SECRET)])).toEqual(
@@ -75,7 +80,6 @@ describe('a program on this machine without a token', () => {
       port: 0,
       data: dir.file('closed'),
       spool: 'off',
-      'local-read': 'off',
     });
     expect((await post(closed.url, `${event.json}\n`)).status).toBe(202);
     for (const path of ['/stream', '/api/export', '/api/sessions']) {

@@ -35,7 +35,13 @@ const tokens = dir.file('tokens');
 await writeFile(tokens, `laptop emit ${TOKEN}\n`, { mode: 0o600 });
 
 async function start(name: string, settings: MonitorSettings = {}) {
-  const common = { port: 0, data: dir.file(name), spool: 'off', 'shutdown-ms': 50 };
+  const common = {
+    port: 0,
+    'local-read': 'metadata',
+    data: dir.file(name),
+    spool: 'off',
+    'shutdown-ms': 50,
+  };
   const monitor = await startMonitor({ ...common, capture: 'full', ...settings });
   const { url } = monitor;
   const owner = await asOwner(monitor);

@@ -14,7 +14,12 @@ describe('a monitor without configured tokens', () => {
   it('only the owner can control, and other users of this machine can still emit [C-026, B-212]', async () => {
     needs('file modes');
     await using dir = await tempDir();
-    const monitor = await startMonitor({ port: 0, data: dir.path, spool: 'off' });
+    const monitor = await startMonitor({
+      port: 0,
+      'local-read': 'metadata',
+      data: dir.path,
+      spool: 'off',
+    });
     const owner = await proveOwner(ownerTokenFile(dir.path), { url: monitor.url });
     expect((await stat(ownerTokenFile(dir.path))).mode & 0o777).toBe(0o600);
     expect(await post(monitor.url, `${buildWire().json}\n`).then(({ status }) => status)).toBe(202);
@@ -92,14 +97,24 @@ describe('a monitor without configured tokens', () => {
       message: expect.stringContaining(dir.path) as string,
     });
     await rmdir(ownerTokenFile(dir.path));
-    const monitor = await startMonitor({ port: 0, data: dir.path, spool: 'off' });
+    const monitor = await startMonitor({
+      port: 0,
+      'local-read': 'metadata',
+      data: dir.path,
+      spool: 'off',
+    });
     await monitor.close();
   });
 });
 
 it('discovery and the WebSocket announce the same support for commands [B-050, B-077]', async () => {
   await using dir = await tempDir();
-  const monitor = await startMonitor({ port: 0, data: dir.path, spool: 'off' });
+  const monitor = await startMonitor({
+    port: 0,
+    'local-read': 'metadata',
+    data: dir.path,
+    spool: 'off',
+  });
   const discovered = (await (await fetch(`${monitor.url}/events`)).json()) as {
     endpoints: object;
     capabilities: object;

@@ -316,6 +316,7 @@ describe('a machine without tokens, and its uplink', () => {
     const uplink = { uplink: team.url, 'uplink-token-file': team.dir.file('token') };
     laptop = await startMonitor({
       port: 0,
+      'local-read': 'metadata',
       data: team.dir.file('laptop'),
       spool: 'off',
       'shutdown-ms': 50,

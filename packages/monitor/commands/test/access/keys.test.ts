@@ -6,7 +6,7 @@ import { aepIn, startMonitor } from '../support.js';
 it('aep access pair lets a browser in, and aep access list browsers lists it and takes its rights away', async () => {
   await using home = await tempDir();
   const aep = aepIn(home.path);
-  await using monitor = await startMonitor(aep, { 'local-read': 'metadata' });
+  await using monitor = await startMonitor(aep);
   const { url } = monitor;
   const run = (...args: readonly string[]) => aep.run([...args, '--url', url]);
   const code = /#code=([\w-]+)$/m.exec((await run('access', 'pair')).stdout)?.[1];

@@ -59,6 +59,7 @@ async function start(): Promise<void> {
     store: historyStore,
     sources: { userConfig: home.file('config.toml') },
     settings: {
+      'local-read': 'metadata',
       data: home.file('data'),
       spool: 'off',
       'public-url': ['http://aep.localhost'],
