@@ -24,6 +24,7 @@ async function monitorAt(
     data,
     '--log-level',
     'info',
+    '--local-read=metadata',
     ...more,
   ]);
   await process.output(/ready at/);

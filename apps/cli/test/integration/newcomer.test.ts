@@ -91,12 +91,11 @@ it(
     );
     expect(await agent.exit).toMatchObject({ code: 0, stdout: 'Deleting them.\n' });
 
-    // Events lists what they all sent, and so do the commands that it offers, every time.
+    // Events lists what they all sent, and so does the command that it offers, every time.
     await page.getByRole('link', { name: 'Events' }).first().click();
     await page.getByRole('button', { name: /tool\.failed/ }).waitFor();
     const tail = `${await copy('Copy aep tail')} --no-follow`;
-    const curl = `${await copy('Copy curl')} -s -d live=0`;
-    for (const command of [tail, tail, curl]) {
+    for (const command of [tail, tail]) {
       const output = await run(command);
       for (const text of ['from-curl', 'tool.failed', 'attention.resolved']) {
         expect(output, command).toContain(text);

@@ -13,7 +13,7 @@ needs('sh');
 type Variables = Readonly<Record<string, string>>;
 
 async function startMonitor(aep: Aep, env: Variables) {
-  const process = aep.start(['monitor'], env);
+  const process = aep.start(['monitor', '--local-read=metadata'], env);
   const [, url = ''] = await process.output(/ready at (http:\/\/[^:]+:\d+)/);
   return { process, url };
 }

@@ -149,16 +149,16 @@ describe('usage', () => {
       ['tail', '--no-follow'],
       ['emit', '--type', 'progress.status', '--session', 's'],
     ]) {
-      const { code, stderr } = await aep.call([...args, '--url', 'http://127.0.0.1:9']);
+      const { code, stderr } = await aep.call([...args, '--url', 'http://127.0.0.1:2']);
       expect([code, stderr]).toEqual([1, expect.stringContaining('Is it running?')]);
-      expect(stderr).toContain('http://127.0.0.1:9/');
+      expect(stderr).toContain('http://127.0.0.1:2/');
     }
-    const file = await aep.call(['emit', '-', '--url', 'http://127.0.0.1:9'], {
+    const file = await aep.call(['emit', '-', '--url', 'http://127.0.0.1:2'], {
       input: `${buildWire().json}\n`,
     });
     expect([file.code, file.stderr]).toEqual([
       1,
-      expect.stringMatching(/^aep: cannot reach http:\/\/127\.0\.0\.1:9\/.*aep monitor$/m),
+      expect.stringMatching(/^aep: cannot reach http:\/\/127\.0\.0\.1:2\/.*aep monitor$/m),
     ]);
   });
 

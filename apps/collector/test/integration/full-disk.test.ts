@@ -74,7 +74,13 @@ it('a collector that also logs to a full disk starts, serves readers, and recove
   const url = `http://127.0.0.1:${port}`;
   const collector = launch('sh', {
     args: ['-c', 'exec "$0" "$1" 2>>"$AEP_DATA/log"', process.execPath, BIN],
-    env: { AEP_DATA: data, AEP_PORT: port, AEP_STORE_MB: '5', AEP_MIN_FREE_MB: '0' },
+    env: {
+      AEP_DATA: data,
+      AEP_PORT: port,
+      AEP_STORE_MB: '5',
+      AEP_MIN_FREE_MB: '0',
+      AEP_LOCAL_READ: 'metadata',
+    },
   });
   onTestFinished(async () => void (await collector.stop('SIGKILL')));
   const readiness = async () => (await fetch(`${url}/readyz`)).text();
