@@ -106,8 +106,9 @@ export class Probe {
   /** Returns the target's token, or skips the check if there is none. */
   requireToken(): string {
     const { token, skipsTokenChecks = false } = this.target;
-    if (token === undefined || skipsTokenChecks)
+    if (token === undefined || skipsTokenChecks) {
       throw new Skipped('this check needs a token in AEP_TOKEN');
+    }
     return token;
   }
 

@@ -26,7 +26,7 @@ const HINTS: readonly (readonly [cause: RegExp, hint: string])[] = [
 /** A message that names a redirect has its own remedy, which our usual advice would contradict. */
 const REDIRECT = /\bredirects?\b/;
 /** So does `describeBadPort`. */
-const BAD_PORT = /^fetch refuses this port/;
+const BAD_PORT = 'fetch refuses this port';
 
 /** Explains an error code from TLS or a proxy, or returns `undefined` for other errors. */
 export function connectionHint(cause: string): string | undefined {
@@ -40,7 +40,7 @@ export function describeUnreachable(context: Context, url: string, cause = 'no a
   const problem = /\(([A-Z_]+)\)$/.exec(cause)?.[1] ?? cause.replace(/\.+$/, '');
   const reason =
     connectionHint(cause) ??
-    (REDIRECT.test(problem) || BAD_PORT.test(problem) ? problem : `${problem}. ${advice}`);
+    (REDIRECT.test(problem) || problem.startsWith(BAD_PORT) ? problem : `${problem}. ${advice}`);
   return `cannot reach ${url}: ${reason}`;
 }
 
