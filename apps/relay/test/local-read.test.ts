@@ -85,7 +85,7 @@ it("the local key can't send commands, or be traded for a token that can", async
   const { url } = await start({ 'owner-token': dir.file('owner') });
   const token = await findKey(url);
   await using client = connect(url, { token });
-  await expect(client.pause({ agent: 'a', session: 's' })).rejects.toThrow(/control/);
+  await expect(client.pause(buildWire().event)).rejects.toThrow(/control/);
   const init = { method: 'POST', headers: { authorization: `Bearer ${token}` } };
   expect((await fetch(`${url}/write-proof`, init)).status).toBe(403);
 });

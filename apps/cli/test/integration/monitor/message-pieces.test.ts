@@ -37,7 +37,7 @@ await writeFile(tokens, `laptop emit ${TOKEN}\n`, { mode: 0o600 });
 async function start(name: string, settings: MonitorSettings = {}) {
   const common = {
     port: 0,
-    'local-read': 'metadata',
+    'local-read': 'metadata' as const,
     data: dir.file(name),
     spool: 'off',
     'shutdown-ms': 50,
