@@ -27,7 +27,7 @@ async function expectStored(settings: CollectorSettings): Promise<void> {
 
 it("an Event that crosses a collector's goodbye is stored, and its consumers still get it", async () => {
   await using dir = await tempDir();
-  const settings = { port: 0, 'local-read': 'metadata', data: dir.path };
+  const settings = { port: 0, 'local-read': 'metadata', data: dir.path } as const;
   const collector = await startCollector(settings);
   const consumer = await fetch(`${collector.url}/stream`);
   await sendAfterGoodbye(collector, 'emitter');

@@ -9,7 +9,7 @@ import { CodedError, isStatusError } from '@aepkit/utils';
  * - `expired-token`: the token, or the entry for a key or user, has expired (401).
  * - `query-token-not-allowed`: this route does not accept a token in the URL (401).
  * - `insufficient-scope`: the caller lacks the required scope (403).
- * - `proof-needed`: the token in the `owner-token` file can only emit and observe (403).
+ * - `proof-needed`: the `owner-token` file or the local key can only emit and observe (403).
  * - `host-not-allowed`: the `Host` header is missing, invalid or unknown (421).
  * - `origin-not-allowed`: the request came from another website (403).
  * - `proxied-without-token`: the request came from another machine, but the endpoint allows
@@ -68,7 +68,7 @@ export class AccessError extends CodedError<AccessErrorCode> {
 export function proofNeeded(): AccessError {
   return new AccessError(
     'proof-needed',
-    'the token in the owner-token file can only read and send Events, because agents can read that file. Use the page, or run aep in a terminal of your own, outside of any sandbox',
+    'the token in the owner-token file can only read and send Events, like the local key, because agents can read both. Use the page, or run aep in a terminal of your own, outside of any sandbox. If the server has its own --data, set AEP_DATA',
   );
 }
 

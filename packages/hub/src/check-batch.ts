@@ -87,7 +87,7 @@ function checkCommand(
   if (!principal.authenticated || !principal.scopes.has('control')) {
     const remedy =
       principal.needsProof === true
-        ? 'The token in the owner-token file lacks it. Run the command outside of any sandbox'
+        ? 'The token in the owner-token file lacks it, as does the local key. Run the command outside of any sandbox, or use a token that has it'
         : 'Use a token that has it';
     const detail = `commands need authentication and the control scope. ${remedy}`;
     throw rejectedCommand('unauthorized', detail, index);

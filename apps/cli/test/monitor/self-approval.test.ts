@@ -87,7 +87,7 @@ it('nothing that an agent can read lets it allow its own prompt, while its owner
   const agentKey = await readFile(join(monitor.data, 'hook/agent-key'), 'utf8');
   const localKey = await findLocalKey(stateFolder(), new URL(monitor.url), fetch);
   const knownTokens = new Map([
-    [localKey?.token, '403 insufficient-scope'],
+    [localKey?.token, '403 proof-needed'],
     [fileToken, '403 proof-needed'],
     [(JSON.parse(agentKey) as { token: string }).token, '403 insufficient-scope'],
   ]);

@@ -94,8 +94,13 @@ export async function openLink(
     onEvent?.(wire, observation?.type === 'outcome');
   }
 
-  async function listen(): Promise<void> {
-    for await (const item of subscription.items()) if (item.type === 'event') observe(item);
+  /** Resolves when the subscription has ended, to the endpoint's reason if it was rejected. */
+  async function listen(): Promise<string | undefined> {
+    for await (const item of subscription.items()) {
+      if (item.type === 'event') observe(item);
+      if (item.type === 'rejected') return item.detail;
+    }
+    return undefined;
   }
 
   const deliverOverSocket: Deliver = async ({ wire }) => {
@@ -144,11 +149,12 @@ export async function openLink(
   }
 
   try {
-    void listen();
+    const listening = listen();
     checkOpen(context, endpoint, await opened.promise);
     if (!(await subscription.opened)) {
+      const reason = (await listening) ?? 'use a token with the scope observe';
       throw new CliError(
-        `${endpoint.url} does not allow reading its Events. Use a token with the scope observe`,
+        `${endpoint.url} does not allow reading its Events: ${reason}`,
         EXIT.rejected,
       );
     }
