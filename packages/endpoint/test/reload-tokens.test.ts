@@ -4,7 +4,7 @@ import { chmod, mkdir, rm, writeFile } from 'node:fs/promises';
 import { memoryLog } from '@aepkit/hub';
 import { ReplayBuffer } from '@aepkit/replay-buffer';
 import { buildWire, tempDir } from '@aepkit/testkit';
-import { needs } from '@aepkit/testkit/system';
+import { createNamedPipe, needs } from '@aepkit/testkit/system';
 import { replaceFile } from '@aepkit/utils/files';
 import { expect, it, onTestFinished, vi } from 'vitest';
 
@@ -124,10 +124,12 @@ async function serveFromSettings() {
   });
   onTestFinished(() => endpoint.close());
   return {
+    config,
+    endpoint,
     setting,
     get: (path: string, name = '') =>
       fetch(endpoint.url + path, { headers: { authorization: `Bearer ${secret(name)}` } }),
-    async failReload(text: string): Promise<void> {
+    async failReload(text: string | Uint8Array): Promise<void> {
       await writeFile(config, text);
       await expect(endpoint.reload()).rejects.toThrow();
     },
@@ -144,6 +146,25 @@ it.each(['# ', 'old-'])(
     expect(await working(server, 'kim')).toEqual([]);
   },
 );
+
+it.each([
+  ['an accent in Latin-1', (line: string) => Buffer.from(`${line}# é`, 'latin1'), ['kim']],
+  ['a byte-order mark and a mistake', (line: string) => `\ufeff${line}mistake`, ['kim']],
+  ['UTF-16', (line: string) => Buffer.from(line, 'utf16le'), []],
+  ['over 1 MiB', (line: string) => line + '#'.repeat(1024 ** 2), []],
+])('a settings file with %s keeps its token only if that is readable', async (_, save, left) => {
+  const server = await serveFromSettings();
+  await server.failReload(save(server.setting));
+  expect(await working(server, 'kim')).toEqual(left);
+});
+
+it('a settings file that becomes a pipe revokes', async () => {
+  const server = await serveFromSettings();
+  await rm(server.config);
+  createNamedPipe(server.config);
+  await expect(server.endpoint.reload()).rejects.toThrow('a pipe');
+  expect(await working(server, 'kim')).toEqual([]);
+});
 
 it('a reload refuses a plaintext token in the settings file, as a start does', async () => {
   const server = await serveFromSettings();
