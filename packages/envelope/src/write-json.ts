@@ -19,7 +19,8 @@ export function writeJson(value: JsonValue | bigint, { sort }: { readonly sort: 
 
 /** {@link writeJson} in the value's own order, and mostly at the speed of `JSON.stringify`. */
 export function stringify(value: unknown): string {
-  const json = ignoreErrors(() => JSON.stringify(value));
+  // Some programs add a `toJSON`, which would quote or round a `bigint`.
+  const json = 'toJSON' in BigInt.prototype ? undefined : ignoreErrors(() => JSON.stringify(value));
   // A `bigint` throws, and `Infinity` would have become `null`.
   return json === undefined || json.includes('null')
     ? writeJson(value as JsonValue, { sort: false })

@@ -235,6 +235,14 @@ describe('wireEvent', () => {
     );
   });
 
+  it("wireEvent ignores a program's own toJSON for bigints", ({ onTestFinished }) => {
+    Object.assign(BigInt.prototype, { toJSON: () => 0 });
+    onTestFinished(() => void Reflect.deleteProperty(BigInt.prototype, 'toJSON'));
+    const id = 1497549923779084301n;
+    const { json } = wireEvent({ ...minimal.session, acmebig: id, data: { id } });
+    expect(json).toContain(`"acmebig":${id},"data":{"id":${id}}`);
+  });
+
   it('wireEvent rejects values without a JSON form', () => {
     const cyclic: Loose = {};
     cyclic.again = cyclic;
