@@ -178,6 +178,14 @@ describe('askAnswer', () => {
     expect(told.filter((line) => line === "  That isn't a valid answer.")).toHaveLength(3);
   });
 
+  it('askAnswer refuses a number that it would round, also with spaces around it', async () => {
+    const data = { kind: 'form', fields: [{ id: 'a', type: 'number', label: 'A' }] };
+    const lines = ['1497549923779084301', ' 1497549923779084301 ', ' 9007199254740991 '];
+    const { asked, told } = await answer(data, 'y', ...lines);
+    expect(asked).toEqual({ values: { a: 9007199254740991 } });
+    expect(told.filter((line) => line.includes('too long to send exactly'))).toHaveLength(2);
+  });
+
   it('askAnswer accepts empty optional fields, and lets you skip or quit a form', async () => {
     const data = { kind: 'form', fields: [{ id: 'a', type: 'number', label: 'A' }] };
     expect((await answer(data, 'y', '')).asked).toEqual({ values: {} });
