@@ -34,19 +34,24 @@ interface FieldsProps {
 
 export function Fields({ fields, blocks, onSubmit, children }: FieldsProps) {
   const [index, setIndex] = useState(0);
-  const [isMissing, setMissing] = useState(false);
+  const [problem, setProblem] = useState<string>();
   const isLast = index >= fields.length - 1;
   // Validate by hand, since `required` can't express "at least one checkbox" or "a choice or free
-  // text".
+  // text", and an invalid input on a later step would block Next without a word.
   const submit = withValues((form) => {
     const field = fields[index];
-    if (field?.required === true && readField(field, form) === undefined) setMissing(true);
+    const found = field && findProblem(field, form);
+    if (found !== undefined) setProblem(found);
     else if (!isLast) setIndex(index + 1);
     else onSubmit(Object.fromEntries(fields.map((each) => [each.id, readField(each, form)])));
   });
+  const goBack = (): void => {
+    setProblem(undefined);
+    setIndex(index - 1);
+  };
 
   return (
-    <form class="stack" onSubmit={submit} onInput={() => setMissing(false)}>
+    <form class="stack" onSubmit={submit} onInput={() => setProblem(undefined)}>
       {/* Earlier fields stay in the form, so that Back finds their answers. */}
       {fields.map((field, position) => (
         <fieldset
@@ -69,14 +74,14 @@ export function Fields({ fields, blocks, onSubmit, children }: FieldsProps) {
           <Inputs field={field} blocks={blocks} />
         </fieldset>
       ))}
-      {isMissing && (
+      {problem !== undefined && (
         <p class="bad" role="alert">
-          This question needs an answer.
+          {problem}
         </p>
       )}
       <Actions step={String(index)}>
         <PrimaryButton>{isLast ? 'Answer' : 'Next'}</PrimaryButton>
-        {index > 0 && <Button onClick={() => setIndex(index - 1)}>Back</Button>}
+        {index > 0 && <Button onClick={goBack}>Back</Button>}
         {children}
       </Actions>
     </form>
@@ -111,20 +116,7 @@ function Inputs({ field, blocks }: { field: Item; blocks: readonly Block[] }) {
   }
   // The monitor checks `min` and `max`, and the card shows its error.
   if (type === 'number') {
-    return (
-      <input
-        class="field"
-        name={name}
-        type="number"
-        step="any"
-        aria-label={label}
-        onInput={({ currentTarget: input }) =>
-          input.setCustomValidity(
-            losesDigits(input.value) ? 'This number is too long to send exactly.' : '',
-          )
-        }
-      />
-    );
+    return <input class="field" name={name} type="number" step="any" aria-label={label} />;
   }
   if (readItems(field.choices).length > 0) return <Choices field={field} blocks={blocks} />;
   return <input class="field" name={name} autoComplete="off" aria-label={label} />;
@@ -178,6 +170,14 @@ function Choices({ field, blocks }: { field: Item; blocks: readonly Block[] }) {
       )}
     </>
   );
+}
+
+function findProblem(field: Item, form: FormData): string | undefined {
+  const value = readField(field, form);
+  if (value === undefined && field.required === true) return 'This question needs an answer.';
+  const isRounded =
+    typeof value === 'number' && losesDigits(form.get(inputName(field.id)) as string);
+  return isRounded ? 'This number is too long to send exactly.' : undefined;
 }
 
 /** Returns a field's value, or undefined if it was left empty. */

@@ -352,6 +352,30 @@ it('a form with hostile names and labels stays in its card, and sends its values
   await expect.poll(() => sent).toEqual([{ decision: { values: { parentNode: 1.5, pick: 'w' } } }]);
 });
 
+it('a form refuses a number that it would round, and still works after going back', async ({
+  monitor,
+  page,
+}) => {
+  await assumeConnected(page);
+  const sent = recordDecisions(page);
+  const fields = [{ id: 'name' }, { id: 'order', type: 'number' }];
+  await monitor.send(
+    'form',
+    'attention.requested',
+    { kind: 'form', prompt: 'Which?', fields, respond_via: ['control'] },
+    { id: 'form' },
+  );
+  await button(page, 'Next').click();
+  await page.getByRole('spinbutton').fill('1497549923779084301');
+  await button(page, 'Back').click();
+  await button(page, 'Next').click();
+  await button(page, 'Answer').click();
+  await page.getByRole('alert').getByText('too long to send exactly').waitFor();
+  await page.getByRole('spinbutton').fill('9007199254740991');
+  await button(page, 'Answer').click();
+  await expect.poll(() => sent).toEqual([{ decision: { values: { order: 9007199254740991 } } }]);
+});
+
 it('an empty answer is not sent, and free text that equals the id of a choice is not sent as that choice', async ({
   monitor,
   page,
