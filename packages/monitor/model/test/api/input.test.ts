@@ -70,6 +70,8 @@ it.each([
   ['[]', 'the body must be a JSON object'],
   ['{}', 'name must be a string'],
   ['{"name":"a","size":1e999}', 'size must be a number or null'],
+  ['{"name":"a","size":1497549923779084301}', 'size must be a number or null'],
+  [Buffer.from('{"name":"é"}', 'latin1'), 'the body must be UTF-8'],
   ['{"name":"a","__proto__":{}}', 'the body can have only these properties: name, size'],
   [`{"name":"${'a'.repeat(50)}"}`, 'the body must have at most 50 bytes'],
 ])('the body %s is rejected with what it must be', async (body, detail) => {
@@ -90,6 +92,12 @@ async function putInChunks(...chunks: readonly string[]): Promise<unknown> {
   const [response] = (await once(sent.end(), 'response')) as [IncomingMessage];
   return await json(response);
 }
+
+it('a body keeps its accents, and the largest number that is exact', async () => {
+  const body = { name: 'é', size: Number.MAX_SAFE_INTEGER };
+  const response = await change.request('/thing', { method: 'PUT', body: JSON.stringify(body) });
+  expect(await response.json()).toEqual(body);
+});
 
 it('a chunked body is accepted up to the limit', async () => {
   expect(await putInChunks('{"name":', '"a"}')).toEqual({ name: 'a' });

@@ -1,4 +1,4 @@
-import { isObject, tryParseJson } from '@aepkit/utils';
+import { ignoreErrors, isObject, parseJsonQuotingLongIds, tryParseJson } from '@aepkit/utils';
 import { RouteError } from '@aepkit/utils/http';
 import type { Context } from 'hono';
 
@@ -64,11 +64,12 @@ export function createBodyReader(contract: Contract): InputReader {
 
   return async (c) => {
     const text = await readText(c.req.raw, maxBodyBytes);
-    const body = tryParseJson(text);
-    if (!isObject(body)) {
+    if (!isObject(tryParseJson(text))) {
       throw new RouteError(400, 'invalid-body', 'the body must be a JSON object');
     }
 
+    // Once it's quoted, a number that would be rounded is refused wherever a number is expected.
+    const body = parseJsonQuotingLongIds(text);
     const problem = await validate(body);
     if (problem !== undefined) throw new RouteError(400, invalidBodyCode, problem);
     return { body };
@@ -82,7 +83,12 @@ export function createBodyReader(contract: Contract): InputReader {
 async function readText(request: Request, maxBytes: number): Promise<string> {
   if (request.body === null) return '';
 
-  const decoder = new TextDecoder();
+  const decoder = new TextDecoder('utf-8', { fatal: true });
+  const decode = (chunk?: Uint8Array): string => {
+    const part = ignoreErrors(() => decoder.decode(chunk, { stream: chunk !== undefined }));
+    if (part === undefined) throw new RouteError(400, 'invalid-body', 'the body must be UTF-8');
+    return part;
+  };
   let text = '';
   let bytes = 0;
   // Cancelling the body would close the connection before the client gets the error response.
@@ -92,7 +98,7 @@ async function readText(request: Request, maxBytes: number): Promise<string> {
     if (bytes > maxBytes) {
       throw new RouteError(400, 'invalid-body', `the body must have at most ${maxBytes} bytes`);
     }
-    text += decoder.decode(chunk, { stream: true });
+    text += decode(chunk);
   }
-  return text + decoder.decode();
+  return text + decode();
 }
