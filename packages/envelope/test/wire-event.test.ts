@@ -239,7 +239,7 @@ describe('wireEvent', () => {
     Object.assign(BigInt.prototype, { toJSON: () => 0 });
     onTestFinished(() => void Reflect.deleteProperty(BigInt.prototype, 'toJSON'));
     const id = 1497549923779084301n;
-    const { json } = wireEvent({ ...minimal.session, acmebig: id, data: { id } });
+    const json = emit({ ...minimal.session, acmebig: id, data: { id } });
     expect(json).toContain(`"acmebig":${id},"data":{"id":${id}}`);
   });
 
