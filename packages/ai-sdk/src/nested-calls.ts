@@ -120,7 +120,8 @@ async function runGuarded(
 ): Promise<unknown> {
   const [input, { toolCallId, abortSignal }] = args;
   const toolCall = { toolCallId, toolName, input };
-  const verdict = await judge(options, { ...request, toolCall });
+  // The step's own tools lack any that are hidden from the model.
+  const verdict = await judge(options, { ...request, tools: turn.tools, toolCall });
   if (verdict.type === 'denied') turn.deny(toolCall);
   const status =
     verdict.type === 'ask' ? await turn.ask(toolCall, verdict.question, abortSignal) : verdict;

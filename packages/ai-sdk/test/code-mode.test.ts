@@ -58,15 +58,21 @@ describe.each(Object.entries(ENTRIES))('code mode in %s', (_, generate) => {
     expect(completed.map(({ subject }) => subject)).toEqual(['lookUp', 'refund', 'code']);
   });
 
-  it('asks about a tool that the app has given to the sandbox itself', async () => {
-    const { session, answer } = await openSession();
-    const { refund, model, settings, bind } = coding();
-    const tools = { ...settings.tools, code: bind(settings.tools) };
-    const result = generate({ model, tools, ...observe({ session, ask: ['refund'] }) });
-    await answer({ option: 'deny' });
-    await result;
-    expect(refund).not.toHaveBeenCalled();
-  });
+  it.each([
+    ['the model sees', {}],
+    ['is hidden from the model', { activeTools: ['code'] }],
+  ])(
+    'asks about a tool that the app has given to the sandbox itself, and that %s',
+    async (_, more) => {
+      const { session, answer } = await openSession();
+      const { refund, model, settings, bind } = coding();
+      const tools = { ...settings.tools, code: bind(settings.tools) };
+      const result = generate({ model, tools, ...more, ...observe({ session, ask: ['refund'] }) });
+      await answer({ option: 'deny' });
+      await result;
+      expect(refund).not.toHaveBeenCalled();
+    },
+  );
 
   it('asks about a tool with needsApproval, which the sandbox would refuse', async () => {
     const { session, answer } = await openSession();

@@ -84,8 +84,7 @@ async function respond(
     );
   }
   if (request !== undefined && validateAnswer(request, answer)) {
-    // A retry only asks for the ack again, and the preview is gone once its request is settled.
-    if (flags.id === undefined) await requirePreview(context, endpoint, request);
+    await requirePreview(context, endpoint, request, flags.id);
     if (flags.confirmPaths !== true) await rejectDetours(context, endpoint, request);
   }
 
@@ -124,8 +123,20 @@ function readAnswer({ option, text, values }: RespondFlags): JsonObject {
 }
 
 /** A monitor loses an altered question's text when it restarts, and its agent can't know that. */
-async function requirePreview(context: MonitorContext, endpoint: Endpoint, request: AepEvent) {
+async function requirePreview(
+  context: MonitorContext,
+  endpoint: Endpoint,
+  request: AepEvent,
+  retryId: string | undefined,
+) {
   if (shownIn(request.data) !== 'preview') return;
+  // A retry only asks for the ack again, and the preview is gone once its request is settled.
+  if (retryId !== undefined) {
+    const filter = { type: 'control.attention.respond', id: retryId, session: request.session };
+    for await (const { event } of storedEvents(context, endpoint, filter)) {
+      if (event.subject === request.id) return;
+    }
+  }
   if ((await loadPreview(context, endpoint, request)) !== undefined) return;
   throw new CliError(
     "this request is no longer open, or only part of it is shown here. If it's open, deny it, or allow it in the agent's terminal or in aepkit on the agent's machine",

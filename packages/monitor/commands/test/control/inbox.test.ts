@@ -90,6 +90,14 @@ it.each([
   },
 );
 
+it("aep inbox allow --id doesn't get past a missing preview unless it's really a retry", async () => {
+  const agent = endpoint.connectAgent('bot', createId());
+  const time = new Date(Date.now() - 60_000).toISOString();
+  const data = { ...PERMISSION, [SHOWN_IN]: 'preview' };
+  const id = await agent.emit({ type: 'attention.requested', time, data });
+  expect(await aep.run(['inbox', 'allow', id, '--id', createId()])).toMatchObject({ code: 3 });
+});
+
 it('aep inbox deny --wait fails if something else closes the request', async () => {
   const { id, emit } = await ask({});
   const running = aep.start(['inbox', 'deny', id, '--wait', '60']);

@@ -124,6 +124,8 @@ it.each<[string, JsonObject, Partial<Span>]>([
   ['StopFailure', finish('content_filter'), {}],
   ['StopFailure', finish('MALFORMED_FUNCTION_CALL'), {}],
   ['Stop', finish('max_tokens'), {}],
+  ['Stop', finish('endTurn'), {}],
+  ['Stop', finish('None'), {}],
   ['Stop', finish('FinishReason.STOP'), {}],
   ['StopFailure', { 'error.type': 'OrderCancelledError' }, { error: 'cancelled' }],
   ['StopFailure', { 'error.type': 'TimeoutError' }, { error: '', ...thrown('CancelledError') }],

@@ -99,6 +99,7 @@ describe('readTrace', () => {
       const body = readFileSync(new URL(`./recordings/${name}`, import.meta.url));
       const { spans } = decodeTraces(body, encoding);
       expect(spans.filter((span) => readSpan(span).role === undefined)).toEqual([]);
+      expect(toHooks([...spans]).join()).not.toContain('StopFailure');
       expect(toPayloads([...spans]).flat()).toContainEqual(
         expect.objectContaining({
           tool_name: 'weather',

@@ -158,26 +158,26 @@ export const KINDS: ReadonlyMap<string, Role> = new Map([
 /** How an agent or a request says that it ended. With `calls`, the model asked for tools. */
 export type Ending = 'answered' | 'calls' | 'failed' | 'cancelled';
 
-/** Keyed by finish reason, in lower case. Any other reason, such as a filter's, is a failure. */
+/** Keyed by `findFinishReason`. Any other reason, such as a filter's, is a failure. */
 export const ENDINGS: ReadonlyMap<string, Ending> = new Map([
   ['stop', 'answered'],
-  ['end_turn', 'answered'],
-  ['stop_sequence', 'answered'],
+  ['endturn', 'answered'],
+  ['stopsequence', 'answered'],
   ['eos', 'answered'],
-  ['eos_token', 'answered'],
+  ['eostoken', 'answered'],
   ['complete', 'answered'],
   ['completed', 'answered'],
   ['finished', 'answered'],
   // Half an answer is what the program's own limit asks for.
   ['length', 'answered'],
-  ['max_tokens', 'answered'],
-  ['max_output_tokens', 'answered'],
-  ['tool_call', 'calls'],
-  ['tool_calls', 'calls'],
-  ['tool-calls', 'calls'],
-  ['tool_use', 'calls'],
-  ['function_call', 'calls'],
-  ['pause_turn', 'calls'],
+  ['modellength', 'answered'],
+  ['maxtokens', 'answered'],
+  ['maxoutputtokens', 'answered'],
+  ['toolcall', 'calls'],
+  ['toolcalls', 'calls'],
+  ['tooluse', 'calls'],
+  ['functioncall', 'calls'],
+  ['pauseturn', 'calls'],
   ['cancelled', 'cancelled'],
   ['canceled', 'cancelled'],
 ]);

@@ -118,16 +118,16 @@ export function findErrorType(span: Span): string | undefined {
   return type?.slice(type.lastIndexOf('.') + 1);
 }
 
-/** Returns the last finish reason, in lower case. Python may write one as `FinishReason.STOP`. */
+/** Returns the last finish reason, with `endTurn` and `FinishReason.END_TURN` both as `endturn`. */
 export function findFinishReason(span: Span): string | undefined {
   const reasons =
     parseEmbedded(findValue(span.attributes, 'finishReason')) ??
     own(findLastMessage(span.attributes), 'finish_reason') ??
     own(findLastEvent(span, 'gen_ai.choice'), 'finish_reason');
   const reason = elementsOf(reasons).at(-1) ?? reasons;
-  return isNonEmptyString(reason)
-    ? reason.slice(reason.lastIndexOf('.') + 1).toLowerCase()
-    : undefined;
+  // Python spells a missing one as `None`.
+  if (!isNonEmptyString(reason) || reason === 'None') return undefined;
+  return reason.toLowerCase().replace(/^finish_?reason|[._-]/g, '');
 }
 
 function findLastEvent({ events = [] }: Span, name: string): JsonObject | undefined {
