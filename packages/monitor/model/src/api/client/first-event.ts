@@ -1,6 +1,6 @@
 /**
- * Returns the shell command that sends a newcomer's first Event. It has only metadata, so it reads
- * back whole without a token. The shell fills in the time, which gives a later run its own id and
+ * Returns the shell command that sends a newcomer's first Event. It has only metadata, so every
+ * reader sees it whole. The shell fills in the time, which gives a later run its own id and
  * position. A session has only one sender, so this one must differ from the startup message's.
  *
  * @param url the monitor's base URL, ending in a slash
