@@ -38,6 +38,8 @@ export interface LocalServer {
 /** The server that knows each session's project. */
 export interface ScopeSource {
   readonly findUrl: () => Promise<string>;
+  /** Whether it's read with its local key, and so isn't the server of the data folder. */
+  readonly hasLocalKey?: true | undefined;
   /** Called while it's unavailable. Resolves to false to give up, which hides the Event. */
   readonly waitToRetry: () => Promise<boolean>;
 }

@@ -6,7 +6,7 @@ import { ownerTokenFile } from '@aepkit/history/storage/data-folder';
 import { tempDir } from '@aepkit/testkit';
 import { Client } from '@modelcontextprotocol/client';
 import { StdioClientTransport } from '@modelcontextprotocol/client/stdio';
-import { afterAll, expect, it } from 'vitest';
+import { afterAll, expect, it, onTestFinished } from 'vitest';
 
 import { aepIn, bin, DATA, startMonitor } from '../support.js';
 
@@ -203,6 +203,25 @@ it('only a person can widen the scope, and that counts immediately', async () =>
   await aep.run(['mcp', 'scope', 'all']);
   expect(await search()).toEqual(['in-shop2', 'in-shop']);
   await aep.run(['mcp', 'scope', 'project']);
+});
+
+it("one monitor's scope doesn't widen that of another, which is read with its local key", async () => {
+  await using other = await tempDir();
+  const second = aepIn(other.path);
+  const { url, process: running } = await startMonitor(second, ['--local-read', 'off']);
+  await using _running = { [Symbol.asyncDispose]: () => running.stop().then(() => undefined) };
+  const started = ['--type', 'session.started', '--session', 'elsewhere', '--capture', 'full'];
+  await second.run(['emit', ...started, '--data', '{"cwd":"/srv/payroll"}']);
+  await aep.run(['mcp', 'scope', 'all']);
+  onTestFinished(() => aep.run(['mcp', 'scope', 'project']).then(() => undefined));
+  const env = { AEP_STATE: other.file('.local/state/aepkit'), AEP_URL: url };
+
+  const { text } = await call('list_sessions', {}, await connect('shop', env));
+  expect(text).toMatch(/^(?!.*elsewhere).*only the project/s);
+  const tail = ['tail', '--no-follow', '--json'];
+  expect((await aep.run(tail, { env })).stdout).toContain('payroll');
+  const byAgent = await aep.run(tail, { env: { ...env, CODEX_THREAD_ID: 't' } });
+  expect(byAgent).toMatchObject({ code: 0, stdout: '' });
 });
 
 it('a monitor that stopped before the first call is not mistaken for whoever has its port', async () => {

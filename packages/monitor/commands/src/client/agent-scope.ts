@@ -74,16 +74,23 @@ export function isHiddenInHome(path: string): boolean {
   );
 }
 
-/** Returns what the user lets agents read, ignoring a data folder that the agent could forge. */
-export function readAgentScope(context: MonitorContext): Scope {
+/**
+ * Returns what the user lets agents read, ignoring a data folder that the agent could forge. A
+ * server that's read with its local key has another data folder, for which this one doesn't speak.
+ */
+export function readAgentScope(context: MonitorContext, hasLocalKey: boolean): Scope {
+  if (hasLocalKey) return 'project';
   const { data } = context.settings();
   const isForgeable = findRunningAgent() !== undefined && !isUserOnlyPath(context, data);
   return isForgeable ? 'project' : readScope(data);
 }
 
 /** Returns the sessions that an agent may read, or undefined if a person is running the command. */
-export async function findSelection(context: MonitorContext): Promise<Selection | undefined> {
+export async function findSelection(
+  context: MonitorContext,
+  hasLocalKey = false,
+): Promise<Selection | undefined> {
   if (findRunningAgent() === undefined) return undefined;
-  const isAll = readAgentScope(context) === 'all';
+  const isAll = readAgentScope(context, hasLocalKey) === 'all';
   return isAll ? ALL_PROJECTS : await selectProject(agentFolder(context));
 }

@@ -23,9 +23,9 @@ const RECHECK_MS = 1000;
  */
 export async function createScopeFilter(
   context: MonitorContext,
-  { findUrl, waitToRetry }: ScopeSource,
+  { findUrl, hasLocalKey, waitToRetry }: ScopeSource,
 ) {
-  const selection = await findSelection(context);
+  const selection = await findSelection(context, hasLocalKey);
   if (selection === undefined) return undefined;
   const { includes, description } = selection;
   const cache = new BoundedMap<{ scope: SessionScope; expiresAt: number }>(MAX_SESSIONS);

@@ -33,7 +33,12 @@ export function mcpCommand(context: MonitorContext) {
       serveHistory({
         client,
         folder: agentFolder(context),
-        readScope: () => Promise.resolve(readAgentScope(context)),
+        async readScope() {
+          if (context.usesOwnServer()) return readAgentScope(context, false);
+          const endpoint = await findEndpoint(context, {}).catch(() => undefined);
+          if (endpoint === undefined) return 'project';
+          return readAgentScope(context, endpoint.hasLocalKey === true);
+        },
         version: context.app.version,
       });
     });
