@@ -35,8 +35,9 @@ export async function createPageAddress(
     // This request only checks that a monitor answers at `url`.
     await api.call('GET /api/sessions', { limit: 1 }).catch((error: unknown) => {
       // The monitor's own advice, `local-read`, would open it to everyone and still not pair.
-      if (!(error instanceof RequestError) || error.cause.code !== 'insufficient-scope')
+      if (!(error instanceof RequestError) || error.cause.code !== 'insufficient-scope') {
         throw error;
+      }
       throw new CliError(
         `cannot sign a browser in at ${url}. If that monitor is yours and has its own --data, set AEP_DATA. Otherwise, set AEP_TOKEN to a token that it accepts`,
       );
