@@ -126,6 +126,7 @@ it.each<[string, JsonObject, Partial<Span>]>([
   ['Stop', finish('max_tokens'), {}],
   ['Stop', finish('endTurn'), {}],
   ['Stop', finish('None'), {}],
+  ['Stop', finish('CompletionsFinishReason.STOPPED'), {}],
   ['Stop', finish('FinishReason.STOP'), {}],
   ['StopFailure', { 'error.type': 'OrderCancelledError' }, { error: 'cancelled' }],
   ['StopFailure', { 'error.type': 'TimeoutError' }, { error: '', ...thrown('CancelledError') }],

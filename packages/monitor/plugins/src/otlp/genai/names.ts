@@ -161,6 +161,7 @@ export type Ending = 'answered' | 'calls' | 'failed' | 'cancelled';
 /** Keyed by `findFinishReason`. Any other reason, such as a filter's, is a failure. */
 export const ENDINGS: ReadonlyMap<string, Ending> = new Map([
   ['stop', 'answered'],
+  ['stopped', 'answered'],
   ['endturn', 'answered'],
   ['stopsequence', 'answered'],
   ['eos', 'answered'],
@@ -172,6 +173,7 @@ export const ENDINGS: ReadonlyMap<string, Ending> = new Map([
   ['length', 'answered'],
   ['modellength', 'answered'],
   ['maxtokens', 'answered'],
+  ['tokenlimitreached', 'answered'],
   ['maxoutputtokens', 'answered'],
   ['toolcall', 'calls'],
   ['toolcalls', 'calls'],

@@ -127,7 +127,8 @@ export function findFinishReason(span: Span): string | undefined {
   const reason = elementsOf(reasons).at(-1) ?? reasons;
   // Python spells a missing one as `None`.
   if (!isNonEmptyString(reason) || reason === 'None') return undefined;
-  return reason.toLowerCase().replace(/^finish_?reason|[._-]/g, '');
+  const name = reason.slice(reason.lastIndexOf('.') + 1);
+  return name.toLowerCase().replace(/^finish_?reason|[_-]/g, '');
 }
 
 function findLastEvent({ events = [] }: Span, name: string): JsonObject | undefined {
