@@ -77,7 +77,8 @@ export async function receiveEvents(
   checkOptionNames('receiveEvents', options, OPTIONS);
   const limits = toLimits(options);
 
-  async function store(events: WireEvent[]): Promise<void> {
+  async function store(sealed: WireEvent[]): Promise<void> {
+    const events = sealed.map((wire) => ({ ...wire }));
     refuseCommands(events);
     try {
       assertAccepted(await handle(events));

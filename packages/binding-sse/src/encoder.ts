@@ -1,6 +1,7 @@
 import type { Encoder } from '@aepkit/binding';
+import { type FramePart, joinParts } from '@aepkit/binding/internal/node';
 import type { WireEvent } from '@aepkit/envelope';
-import { headOf } from '@aepkit/envelope/internal';
+import { headOf, textOf } from '@aepkit/envelope/internal';
 
 import { formatEventId } from './format.js';
 
@@ -15,19 +16,20 @@ const UNFIT_FOR_FIELD = /[\0\r\n]+/;
  * A backend runs it once per Event and ceiling, and shares the result across streams.
  */
 export const sseEncoder: Encoder = Object.assign(
-  (wire: WireEvent): Uint8Array => Buffer.from(sseMessage(wire)),
-  { text: sseMessage },
+  (wire: WireEvent): Uint8Array => joinParts(sseMessage(wire)),
+  { parts: sseMessage },
 );
 
-function sseMessage(wire: WireEvent): string {
+function sseMessage(wire: WireEvent): FramePart[] {
+  const text = textOf(wire);
   // `parseEvent` returns a single line, but a hand-built `WireEvent` may be pretty-printed.
-  const isMultiline = wire.json.includes('\n') || wire.json.includes('\r');
-  const json = isMultiline ? wire.json.replace(LINE_BREAKS, '') : wire.json;
+  const isMultiline = typeof text === 'string' && (text.includes('\n') || text.includes('\r'));
+  const json = isMultiline ? text.replace(LINE_BREAKS, '') : text;
   const { type, session, epoch, seq } = headOf(wire);
   const id =
     session === undefined || seq === undefined ? undefined : formatEventId({ session, epoch, seq });
   const idLine = id === undefined ? '' : `id: ${id}\n`;
   // The type of a hand-built Event isn't validated either, and must not split the message.
   const name = UNFIT_FOR_FIELD.test(type) ? type.split(UNFIT_FOR_FIELD).join(' ') : type;
-  return `event: ${name}\ndata: ${json}\n${idLine}\n`;
+  return [`event: ${name}\ndata: `, json, `\n${idLine}\n`];
 }

@@ -213,7 +213,12 @@ function callbackConnection<T>(
     async ingest(events) {
       if (onEvents === undefined) throw unauthorized('this endpoint accepts no Events');
       try {
-        assertAccepted(await onEvents([...events], peer));
+        assertAccepted(
+          await onEvents(
+            events.map((item) => ({ ...item })),
+            peer,
+          ),
+        );
       } catch (error) {
         throw fail(error);
       }

@@ -1,4 +1,6 @@
+import { EventBytes } from '@aepkit/binding/internal/node';
 import type { WireEvent } from '@aepkit/envelope';
+import { seal } from '@aepkit/envelope/internal';
 import { Fifo } from '@aepkit/utils';
 
 import { type DecodedMessage, decodeMessage } from './decode-message.js';
@@ -6,6 +8,8 @@ import type { Message } from './wire.js';
 
 /** What a queued message costs beyond its text, so that empty ones count too. */
 export const MESSAGE_OVERHEAD_BYTES = 64;
+
+const EVENT_ITEM = { type: 'event' } as const;
 
 /** A decoded {@link Message}. */
 export type InboundMessage = DecodedMessage | { readonly type: 'binary' | 'leaving' };
@@ -45,8 +49,7 @@ export class Backlog {
     const message = this.#encoded.shift();
     if (message === undefined) return undefined;
     this.#bytes -= countBytes(message);
-    const decoded =
-      typeof message === 'string' ? { type: message } : decodeMessage(message, this.#limits);
+    const decoded = typeof message === 'string' ? { type: message } : this.#decode(message);
     this.#decoded.push(decoded);
     return decoded;
   }
@@ -65,6 +68,15 @@ export class Backlog {
     while (this.#encoded.length > 0) this.#encoded.shift();
     this.#decoded = [];
     this.#bytes = 0;
+  }
+
+  #decode(message: Uint8Array): DecodedMessage {
+    const bytes = Buffer.from(message.buffer, message.byteOffset, message.length);
+    const isWithinLimit = bytes.length <= this.#limits.maxEventBytes;
+    const proven = isWithinLimit ? new EventBytes(bytes).prove(0, bytes.length) : undefined;
+    if (proven !== undefined) return Object.assign(proven, EVENT_ITEM);
+    const decoded = decodeMessage(message, this.#limits);
+    return decoded.type === 'event' ? Object.assign(seal(decoded), EVENT_ITEM) : decoded;
   }
 }
 

@@ -1,7 +1,7 @@
 import { type Connection, RouteError } from '@aepkit/binding';
 import { type EventItem, isCommand } from '@aepkit/envelope';
-import { batchFor } from '@aepkit/envelope/internal';
-import { after, backgroundTimers, jsonWeight, own } from '@aepkit/utils';
+import { attributesOf, textOf, weightOf } from '@aepkit/envelope/internal';
+import { after, backgroundTimers, own } from '@aepkit/utils';
 
 import { Backlog, type InboundMessage, MESSAGE_OVERHEAD_BYTES } from './backlog.js';
 import type { ResolvedBindingOptions } from './binding-options.js';
@@ -9,7 +9,7 @@ import { isRefusal } from './errors.js';
 import { encodeFrame, type Frame, type PingFrame } from './frame.js';
 import type { Message, Wire } from './wire.js';
 
-/** Limits on one batch. The length is in UTF-16 code units. */
+/** Limits on one batch. The length is in bytes, or in UTF-16 code units once decoded. */
 const MAX_BATCH_EVENTS = 1_000;
 const MAX_BATCH_LENGTH = 256 * 1024;
 /** Delay before a batch is offered to an overloaded backend again. */
@@ -149,7 +149,7 @@ export class InboundQueue {
 
   /** Messages that need a response wait for room in the send buffer, and for earlier pongs. */
   #mustWait(next: InboundMessage): boolean {
-    const isPlainEvent = next.type === 'event' && !isCommand(next.event.type);
+    const isPlainEvent = next.type === 'event' && !isCommandItem(next);
     if (isPlainEvent || next.type === 'leaving') return false;
     if (this.#host.wire.buffered >= this.#host.options.maxBufferedBytes) return true;
     const isPing = next.type === 'frame' && next.frame.type === 'ping';
@@ -170,15 +170,15 @@ export class InboundQueue {
 
   #ingest(first: EventItem): void {
     const events = [first];
-    let bytes = first.json.length;
-    const isAlone = isCommand(first.event.type) || this.#isolated.has(first);
+    let bytes = textOf(first).length;
+    const isAlone = isCommandItem(first) || this.#isolated.has(first);
     const maxEvents = isAlone ? 1 : MAX_BATCH_EVENTS;
     while (events.length < maxEvents && bytes < MAX_BATCH_LENGTH) {
       const next = this.#backlog.decodeFirst();
-      if (next?.type !== 'event' || isCommand(next.event.type)) break;
+      if (next?.type !== 'event' || isCommandItem(next)) break;
       this.#backlog.removeFirst();
       events.push(next);
-      bytes += next.json.length;
+      bytes += textOf(next).length;
     }
     const batch = { events, pongs: [], createdAt: performance.now(), bytes, isSettled: false };
     this.#batches.push(batch);
@@ -194,9 +194,7 @@ export class InboundQueue {
   async #offer(batch: Batch): Promise<void> {
     this.#offeredBatch = batch;
     try {
-      const { connection } = this.#host;
-      const events = batchFor(connection, 'ingest', batch.events);
-      await connection.ingest(events, () => this.#continueAfter(batch));
+      await this.#host.connection.ingest(batch.events, () => this.#continueAfter(batch));
       this.#settle(batch);
     } catch (error) {
       if (!this.#isStopped) this.#handleRejection(batch, error);
@@ -231,7 +229,7 @@ export class InboundQueue {
   #canRetry({ events, createdAt }: Batch): boolean {
     if (performance.now() - createdAt >= this.#host.options.overloadTimeoutMs) return false;
     const parsed = [...events, ...this.#backlog.decodedEvents];
-    const expansion = parsed.reduce((sum, { json }) => sum + jsonWeight(json) - json.length, 0);
+    const expansion = parsed.reduce((sum, wire) => sum + weightOf(wire) - textOf(wire).length, 0);
     return expansion < MAX_RETRY_EXPANSION;
   }
 
@@ -279,6 +277,10 @@ export class InboundQueue {
     if (this.#offeredBatch === batch) this.#offeredBatch = undefined;
     this.wake();
   }
+}
+
+function isCommandItem(item: EventItem): boolean {
+  return isCommand(attributesOf(item).type);
 }
 
 /**

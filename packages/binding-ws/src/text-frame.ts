@@ -1,15 +1,17 @@
+import { byteLengthOf, type FramePart, writePart } from '@aepkit/binding/internal/node';
 import type { WireEvent } from '@aepkit/envelope';
+import { textOf } from '@aepkit/envelope/internal';
 
 /** The first byte of an unfragmented text frame (RFC 6455 §5.2). */
 const FIN_TEXT = 0x81;
 
 /** Encodes a WebSocket text frame. Server frames are unmasked, so all clients can share one. */
-export function textFrame(text: string): Uint8Array {
-  const length = Buffer.byteLength(text);
+export function textFrame(text: FramePart): Uint8Array {
+  const length = byteLengthOf(text);
   const header = frameHeader(length);
   const frame = Buffer.allocUnsafe(header.length + length);
   frame.set(header);
-  frame.write(text, header.length);
+  writePart(text, frame, header.length);
   return frame;
 }
 
@@ -33,5 +35,5 @@ export function eventText(wire: WireEvent): string {
 
 /** A backend runs this once per Event and ceiling, and shares the result across connections. */
 export function wsEncoder(wire: WireEvent): Uint8Array {
-  return textFrame(eventText(wire));
+  return textFrame(wire.received ?? textOf(wire));
 }

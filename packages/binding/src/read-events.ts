@@ -1,12 +1,12 @@
-import { isAscii, isUtf8 } from 'node:buffer';
 import { setImmediate } from 'node:timers/promises';
 
-import { EnvelopeError, parseEvent, type WireEvent } from '@aepkit/envelope';
-import { DEFAULT_MAX_BYTES, describeLineError } from '@aepkit/envelope/internal';
+import { EnvelopeError, type WireEvent } from '@aepkit/envelope';
+import { attributesOf, describeLineError } from '@aepkit/envelope/internal';
 import { countJsonValues, isCount, jsonWeight, serial } from '@aepkit/utils';
 import { RouteError } from '@aepkit/utils/http';
 
 import type { BodyShape } from './backend.js';
+import { EventBytes } from './event-bytes.js';
 import type { Limits } from './limits.js';
 import { toRejection } from './rejection.js';
 import { type EventLocation, type LineSpan, splitBody, tooLarge } from './split-body.js';
@@ -41,9 +41,8 @@ export async function readEvents(
   body: Uint8Array,
   { shape, limits, store }: ReadEventsOptions,
 ): Promise<number> {
-  const bytes = Buffer.isBuffer(body)
-    ? body
-    : Buffer.from(body.buffer, body.byteOffset, body.length);
+  // The Events stay in these bytes, and a binding may reuse its own.
+  const bytes = Buffer.from(body);
   const spans = splitBody(bytes, shape, limits);
   const parse = () => parseLines(bytes, spans, { shape, limits });
   const events = await (isDense(bytes, spans) ? denseBodyQueue(parse) : parse());
@@ -76,7 +75,7 @@ async function parseLines(
   spans: readonly LineSpan[],
   { shape, limits }: Omit<ReadEventsOptions, 'store'>,
 ): Promise<WireEvent[]> {
-  const parse = lineParser(bytes, limits);
+  const lines = new EventBytes(bytes);
   const events: WireEvent[] = [];
   const sessions = new Set<string>();
   // A value takes at least two bytes, so most batches are too short to need a count.
@@ -90,7 +89,7 @@ async function parseLines(
     }
     let wire: WireEvent;
     try {
-      wire = parse(span);
+      wire = lines.parse(span.start, span.end);
     } catch (error) {
       // A single Event may be indented.
       const isLine = shape === 'batch' && error instanceof EnvelopeError;
@@ -102,25 +101,12 @@ async function parseLines(
     if (valueCount > MAX_BATCH_VALUES) {
       throw tooLarge('too-many-values', `the batch has more than ${MAX_BATCH_VALUES} JSON values`);
     }
-    if (wire.event.session !== undefined) sessions.add(wire.event.session);
+    const { session } = attributesOf(wire);
+    if (session !== undefined) sessions.add(session);
     if (sessions.size > limits.maxBatchSessions) {
       const detail = `the batch spans more than ${limits.maxBatchSessions} sessions. Send it in parts`;
       throw tooLarge('too-many-sessions', detail);
     }
   }
   return events;
-}
-
-/** Decodes each line separately, so that a stored Event doesn't retain its whole batch. */
-function lineParser(bytes: Buffer, { maxEventBytes }: Limits): (line: LineSpan) => WireEvent {
-  // Sizes are already checked, and `parseEvent` is faster without options, so only pass them if its
-  // default limit is too low.
-  const options = maxEventBytes <= DEFAULT_MAX_BYTES ? undefined : { maxBytes: Infinity };
-  // ASCII is decoded fastest as Latin-1.
-  const encoding = isAscii(bytes) ? 'latin1' : 'utf8';
-  // Given raw bytes, `parseEvent` reports which line isn't valid UTF-8.
-  if (encoding === 'utf8' && !isUtf8(bytes)) {
-    return ({ start, end }) => parseEvent(bytes.subarray(start, end), options);
-  }
-  return ({ start, end }) => parseEvent(bytes.toString(encoding, start, end), options);
 }

@@ -7,7 +7,6 @@ import {
   JsonlWriter,
   type JsonlWriterOptions,
 } from '@aepkit/binding-jsonl/writer';
-import { trustMethod } from '@aepkit/envelope/internal';
 import { checkOptionsObject } from '@aepkit/utils';
 
 import { TransportError } from './errors.js';
@@ -37,10 +36,6 @@ export type JsonlTransportOptions =
  */
 export function jsonlTransport(options: JsonlTransportOptions): Transport {
   checkOptionsObject(options, '{ path }');
-  return trustMethod(createTransport(options), 'send');
-}
-
-function createTransport(options: JsonlTransportOptions): Transport {
   if ('output' in options) {
     const { output: stream, ...limits } = options;
     const output = new JsonlOutput(stream, limits);

@@ -1,7 +1,7 @@
 import { type Principal, senderOf } from '@aepkit/access';
 import type { EndpointValues } from '@aepkit/config';
 import type { JsonObject, OutgoingEvent, WireEvent } from '@aepkit/envelope';
-import { trustBatch } from '@aepkit/envelope/internal';
+import { attributesOf, seal } from '@aepkit/envelope/internal';
 import { type EventLog, Hub, HubError, type IngestReceipt, type Ingress } from '@aepkit/hub';
 import { toBatch } from '@aepkit/hub/internal';
 import type { Ignored, Logger } from '@aepkit/plugin';
@@ -98,12 +98,12 @@ export class EndpointHub extends Hub {
   }
 
   override async ingest(input: readonly OutgoingEvent[], from: Ingress): Promise<IngestReceipt> {
-    const events = toBatch(input);
+    const events = toBatch(input).map(seal);
     try {
       this.#checkCapacity();
       this.#deps.access.rates.countEvents(events.length, from);
       const startedAt = performance.now();
-      const receipt = await super.ingest(trustBatch(events), from);
+      const receipt = await super.ingest(events, from);
       this.onStored?.((performance.now() - startedAt) / 1000);
       const duplicate = events.find((_, index) => receipt.admissions[index] === 'duplicate');
       const isFromSender = from.via === 'post' || from.via === 'connection';
@@ -135,7 +135,7 @@ export class EndpointHub extends Hub {
     const original = await this.#deps.events.findOriginal(duplicate).catch(() => undefined);
     this.#isCheckingDuplicate = false;
     const earlier = original?.wire?.event;
-    const later = duplicate.event;
+    const later = attributesOf(duplicate);
     if (earlier === undefined || IDENTIFYING.every((name) => earlier[name] === later[name])) return;
     this.#deps.ignored.add({
       sender: senderOf(principal),

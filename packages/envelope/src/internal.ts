@@ -23,15 +23,7 @@ export {
   isSeverity,
   severityRank,
 } from './levels.js';
-export {
-  batchFor,
-  isTrustedMethod,
-  type StoredWireEvent,
-  toWireEvent,
-  toWireEvents,
-  trustBatch,
-  trustMethod,
-} from './outgoing.js';
+export { type StoredWireEvent, toWireEvent, toWireEvents } from './outgoing.js';
 export { parseStored } from './parse-event.js';
 export { DEFAULT_MAX_BYTES, DEFAULT_MAX_DEPTH, parseJson } from './parse-json.js';
 export {
@@ -44,6 +36,16 @@ export {
   type StoredPosition,
 } from './position.js';
 export { consumerQueries } from './queries.js';
+export {
+  type Attributes,
+  attributesOf,
+  type EncodedText,
+  seal,
+  sealedCopy,
+  SealedEvent,
+  textOf,
+  weightOf,
+} from './sealed-event.js';
 export { hasSessionPrefix } from './session-prefix.js';
 export { isSource } from './source.js';
 export { isRfc3339 } from './time.js';

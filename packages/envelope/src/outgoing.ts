@@ -8,6 +8,7 @@ import { isWireEvent, type WireEvent } from './event.js';
 import type { OutgoingEvent } from './event-input.js';
 import { oneLine, parseEvent, parseStored } from './parse-event.js';
 import type { ParseOptions } from './parse-json.js';
+import { SealedEvent } from './sealed-event.js';
 import { envelopeIssue } from './validate-event.js';
 import { wireEvent } from './wire-event.js';
 
@@ -23,9 +24,6 @@ export interface StoredWireEvent extends WireEvent {
   isStored?(): boolean;
 }
 
-const trustedBatches = new WeakSet<object>();
-const trustedMethods = new WeakSet<object>();
-
 /**
  * Validates an Event, its JSON or a `WireEvent`. A `WireEvent` is returned as it is, and `options`
  * don't apply to it.
@@ -34,6 +32,7 @@ const trustedMethods = new WeakSet<object>();
  * @throws TypeError if an item's `event` and `json` disagree
  */
 export function toWireEvent(input: OutgoingEvent, options?: ParseOptions): WireEvent {
+  if (SealedEvent.isIntact(input)) return input;
   if (typeof input === 'string') return parseEvent(input, options);
   if (Array.isArray(input)) throw new TypeError('pass one Event here, instead of a list');
   if (!isWireEvent(input)) return wireEvent(input, options);
@@ -47,7 +46,6 @@ export function toWireEvent(input: OutgoingEvent, options?: ParseOptions): WireE
 /** Like {@link toWireEvent}, for one Event or a list. It adds `index` to an `EnvelopeError`. */
 export function toWireEvents(input: unknown, options?: ParseOptions): readonly WireEvent[] {
   const list = (Array.isArray(input) ? input : [input]) as OutgoingEvent[];
-  if (trustedBatches.delete(list)) return list as WireEvent[];
   return list.map((event, index) => {
     try {
       return toWireEvent(event, options);
@@ -55,40 +53,6 @@ export function toWireEvents(input: unknown, options?: ParseOptions): readonly W
       throw error instanceof EnvelopeError ? Object.assign(error, { index }) : error;
     }
   });
-}
-
-/**
- * Lets a batch that we've just parsed, built or checked skip {@link toWireEvents}. That works only
- * once, because the batch may reach a user's code afterward.
- */
-export function trustBatch(batch: readonly WireEvent[]): readonly WireEvent[] {
-  trustedBatches.add(batch);
-  return batch;
-}
-
-/** Marks a method as ours: it doesn't change the items that it gets, or pass their trust on. */
-export function trustMethod<Name extends string, Owner extends Record<Name, object>>(
-  owner: Owner,
-  name: Name,
-): Owner {
-  trustedMethods.add(owner[name]);
-  return owner;
-}
-
-export function isTrustedMethod<Name extends string>(
-  owner: Record<NoInfer<Name>, object>,
-  name: Name,
-): boolean {
-  return trustedMethods.has(owner[name]);
-}
-
-/** {@link trustBatch}, unless the method is a user's wrapper, which may change the Events. */
-export function batchFor<Name extends string>(
-  owner: Record<NoInfer<Name>, object>,
-  name: Name,
-  batch: readonly WireEvent[],
-): readonly WireEvent[] {
-  return isTrustedMethod(owner, name) ? trustBatch(batch) : batch;
 }
 
 /** @throws {@link EnvelopeError} if the text isn't a valid Event, as in a pair built by hand */

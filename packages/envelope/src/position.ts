@@ -1,4 +1,5 @@
 import { type AepEvent, checkUnwrapped, type EventHead, type WireEvent } from './event.js';
+import { attributesOf } from './sealed-event.js';
 
 /** An Event's position within its session, which consumers use to resume (AEP-0001 §7). */
 export interface Position {
@@ -93,7 +94,8 @@ export function lowestPositions(positions: readonly PositionInput[]): Map<string
 /** Returns an Event's type, source and position, without parsing it if its store has set `head`. */
 export function headOf(wire: WireEvent): EventHead {
   if (wire.head !== undefined) return wire.head;
-  const { type, source, session, seq } = wire.event;
-  const epoch = unsigned(epochOf(wire.event));
+  const attributes = attributesOf(wire);
+  const { type, source, session, seq } = attributes;
+  const epoch = unsigned(epochOf(attributes));
   return { type, source, session, epoch, seq: seq === undefined ? undefined : unsigned(seq) };
 }

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 
 import { type AepEvent, parseEvent, wireEvent } from '../src/index.js';
-import { batchFor, toWireEvent, toWireEvents, trustBatch, trustMethod } from '../src/internal.js';
+import { toWireEvent, toWireEvents } from '../src/internal.js';
 
 /** As another program would write it, and `JSON.stringify` wouldn't. */
 const LINE = String.raw`{"aep": "0.1", "id": "e1", "type": "x.shop.order.placed", "time": "2027-01-02T09:00:00Z", "source": "app:shop", "agent": "shop", "session": "s1", "seq": 0, "big": 9007199254740993, "data": {"name": "Zo\u00eb", "numbers": [1.0, -0, 1e999, 9007199254740993], "empty": {}, "__proto__": {}}}`;
@@ -87,19 +87,6 @@ it('a changed command is refused while it still has the text that was received',
   expect(toWireEvent(command).received).toContain('\n');
   const halves = wireEvent({ ...command.event, data: {} });
   expect(() => toWireEvent({ ...command, ...halves })).toThrow(/disagree/);
-});
-
-it('a trusted batch skips the check only once', () => {
-  const batch = trustBatch([changed()]);
-  expect(toWireEvents(batch)).toBe(batch);
-  expect(() => toWireEvents(batch)).toThrow(/disagree/);
-});
-
-it('a batch is trusted for our own method, but not for a wrapper around it', () => {
-  const ours = trustMethod({ send: (batch: unknown) => toWireEvents(batch) }, 'send');
-  const wrapper = { ...ours, send: (batch: unknown) => ours.send(batch) };
-  expect(ours.send(batchFor(ours, 'send', [changed()]))).toHaveLength(1);
-  expect(() => wrapper.send(batchFor(wrapper, 'send', [changed()]))).toThrow(/disagree/);
 });
 
 it('a payload on the item instead of its event is refused', () => {

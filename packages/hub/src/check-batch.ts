@@ -1,8 +1,15 @@
 import type { Principal } from '@aepkit/access';
 import { mayAccess } from '@aepkit/access/internal/principal';
 import { isCommand, type OutgoingEvent, type WireEvent } from '@aepkit/envelope';
-import { toWireEvent, toWireEvents } from '@aepkit/envelope/internal';
-import { errorMessage, ignoreErrors, isObject, jsonWeight } from '@aepkit/utils';
+import {
+  type Attributes,
+  attributesOf,
+  textOf,
+  toWireEvent,
+  toWireEvents,
+  weightOf,
+} from '@aepkit/envelope/internal';
+import { errorMessage, ignoreErrors } from '@aepkit/utils';
 
 import type { Ingress, Refused } from './contracts.js';
 import { HubError } from './errors.js';
@@ -35,20 +42,16 @@ export function checkBatch(hub: HubState, events: readonly WireEvent[], from: In
 
   let bytes = 0;
   for (const [index, wire] of events.entries()) {
-    if (!isWire(wire)) {
-      const detail =
-        'the batch contains something that is not an Event. Pass results of parseEvent';
-      throw new HubError('invalid-event', detail, { index });
-    }
-    checkNames(wire, index);
+    const attributes = attributesOf(wire);
+    if (textOf(wire).length > MAX_NAME_LENGTH) checkNames(attributes, index);
     // Commands from an upstream are stored like any other Event, and never routed.
-    if (isCommand(wire.event.type) && from.via !== 'link') {
+    if (isCommand(attributes.type) && from.via !== 'link') {
       checkNotClosing(hub);
       checkCommand(hub, from, { index, isAlone: events.length === 1 });
     } else {
-      checkMayEmit(from.principal, wire, index);
+      checkMayEmit(from.principal, attributes, index);
     }
-    bytes += jsonWeight(wire.received ?? wire.json);
+    bytes += weightOf(wire);
   }
 
   for (const policy of hub.policies) policy.check(events, from);
@@ -99,15 +102,14 @@ function checkCommand(
   }
 }
 
-function checkNames({ event, json }: WireEvent, index: number): void {
-  if (json.length <= MAX_NAME_LENGTH) return;
+function checkNames(event: Attributes, index: number): void {
   const name = NAMES.find((attribute) => (event[attribute]?.length ?? 0) > MAX_NAME_LENGTH);
   if (name === undefined) return;
   const detail = `${name} is longer than ${MAX_NAME_LENGTH} characters. Use a shorter one`;
   throw new HubError('limit-exceeded', detail, { index });
 }
 
-function checkMayEmit(principal: Principal, { event }: WireEvent, index: number): void {
+function checkMayEmit(principal: Principal, event: Attributes, index: number): void {
   if (!principal.scopes.has('emit')) {
     const detail = 'the emit scope is required. Use a token that has it';
     throw new HubError('unauthorized', detail, { index });
@@ -121,13 +123,4 @@ function checkMayEmit(principal: Principal, { event }: WireEvent, index: number)
 function checkCapacity({ uncommitted }: HubState, caller: Principal, bytes: number): void {
   if (uncommitted.hasRoom(caller, bytes)) return;
   throw new HubError('overloaded', 'too much data is waiting to be committed. Try again later');
-}
-
-function isWire(wire: unknown): wire is WireEvent {
-  return (
-    isObject(wire) &&
-    typeof wire.json === 'string' &&
-    isObject(wire.event) &&
-    typeof wire.event.type === 'string'
-  );
 }

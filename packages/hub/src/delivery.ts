@@ -1,4 +1,5 @@
 // Consumers share these objects, so that each Event and batch is encoded only once.
+import { byteLengthOf, joinParts } from '@aepkit/binding/internal/node';
 import type { Delivery, DeliveryBatch, Encoder } from '@aepkit/binding';
 import {
   comparePositions,
@@ -8,8 +9,7 @@ import {
   severityOf,
   type WireEvent,
 } from '@aepkit/envelope';
-import { headOf } from '@aepkit/envelope/internal';
-import { jsonWeight } from '@aepkit/utils';
+import { attributesOf, headOf, textOf, weightOf } from '@aepkit/envelope/internal';
 
 import type { Admission } from './event-log.js';
 
@@ -46,11 +46,13 @@ export class SharedDelivery implements Delivery {
     this.number = number;
   }
 
-  /** Its estimated memory use in a queue. */
+  /** Its estimated memory use in a queue, which a whole request behind it would make untrue. */
   get bytes(): number {
-    const { json, received = json } = this.original ?? this.wire;
-    this.#bytes ??=
-      Math.max(Buffer.byteLength(received), jsonWeight(json)) + DELIVERY_OVERHEAD_BYTES;
+    if (this.#bytes !== undefined) return this.#bytes;
+    const wire = this.original ?? this.wire;
+    const text = wire.received ?? textOf(wire);
+    if (typeof text !== 'string') text.detach();
+    this.#bytes = Math.max(byteLengthOf(text), weightOf(wire)) + DELIVERY_OVERHEAD_BYTES;
     return this.#bytes;
   }
 
@@ -66,7 +68,7 @@ export class SharedDelivery implements Delivery {
    */
   get isSkippable(): boolean {
     if (this.admission !== 'duplicate') return isInLog(this.admission);
-    const { event } = this.wire;
+    const event = attributesOf(this.wire);
     const severity = severityOf(event);
     // The prefix covers acks, and `isCommand` adds vendor commands, which start with `x.`.
     return (
@@ -141,10 +143,10 @@ export class SharedBatch implements DeliveryBatch {
   #encode(encoder: Encoder): Uint8Array {
     const [first] = this.deliveries;
     if (first !== undefined && this.deliveries.length === 1) return first.frame(encoder);
-    // If no other batch needs these frames, it is cheaper to join them as strings and encode once.
-    const { text } = encoder;
-    if (text !== undefined && this.deliveries.every(({ shares }) => shares === 1)) {
-      return Buffer.from(this.deliveries.map(({ wire }) => text(wire)).join(''));
+    // If no other batch needs these frames, it's cheaper to join their parts and encode once.
+    const toParts = encoder.parts ?? encoder.text;
+    if (toParts !== undefined && this.deliveries.every(({ shares }) => shares === 1)) {
+      return joinParts(this.deliveries.flatMap(({ wire }) => toParts(wire)));
     }
     return Buffer.concat(this.deliveries.map((delivery) => delivery.frame(encoder)));
   }

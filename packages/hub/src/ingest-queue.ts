@@ -1,7 +1,7 @@
 import { setImmediate } from 'node:timers/promises';
 
 import type { WireEvent } from '@aepkit/envelope';
-import { trustBatch } from '@aepkit/envelope/internal';
+import { seal, textOf } from '@aepkit/envelope/internal';
 import { coalesced, delay, systemTimers } from '@aepkit/utils';
 
 import type { Ingress } from './contracts.js';
@@ -56,8 +56,8 @@ export class IngestQueue {
 
   /** Adds an Event. Await it for backpressure: when the batch is full, it waits for the commit. */
   async add(event: WireEvent): Promise<void> {
-    this.#batch.push(event);
-    this.#chars += event.json.length;
+    this.#batch.push(seal(event));
+    this.#chars += textOf(event).length;
     const flushing = this.flush();
     if (this.#batch.length >= MAX_BATCH_EVENTS || this.#chars >= MAX_BATCH_CHARS) await flushing;
   }
@@ -66,7 +66,7 @@ export class IngestQueue {
     const { from, signal } = this.#options;
     while (!this.#hasGivenUp) {
       try {
-        await this.#hub.ingest(trustBatch(events), from);
+        await this.#hub.ingest(events, from);
         return;
       } catch (error) {
         const isTemporary = error instanceof HubError && error.status === 503;

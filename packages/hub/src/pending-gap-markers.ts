@@ -1,3 +1,4 @@
+import { attributesOf } from '@aepkit/envelope/internal';
 import type { Delivery } from '@aepkit/binding';
 import { comparePositions, positionOf, type SeqPosition } from '@aepkit/envelope';
 import { hasGapBefore, nextToCheck } from '@aepkit/replay-buffer/internal';
@@ -72,8 +73,9 @@ export class PendingGapMarkers {
   *due(
     deliveries: readonly Delivery[],
   ): Generator<{ readonly marker: Exhausted; readonly subscription: LiveSubscription }> {
-    for (const { event } of deliveries.map((delivery) => delivery.wire)) {
+    for (const { wire } of deliveries) {
       if (this.#bySession.size === 0) break;
+      const event = attributesOf(wire);
       const position = positionOf(event);
       if (position === undefined) continue;
       const isDue = ({ from }: GapCondition): boolean =>

@@ -2,7 +2,7 @@
 // pipeline is asynchronous so that it can run in a thread.
 import type { Principal } from '@aepkit/access';
 import { captureOf, type OutgoingEvent, type WireEvent } from '@aepkit/envelope';
-import { isTrustedMethod, parseStored, toWireEvents } from '@aepkit/envelope/internal';
+import { attributesOf, sealedCopy, toWireEvents } from '@aepkit/envelope/internal';
 import { gateTrusted } from '@aepkit/taxonomy/internal';
 import {
   checkOptionNames,
@@ -38,7 +38,7 @@ const OPTIONS: OptionNames<RedactionOptions> = { at: true, redact: true };
 
 /** Returns whether only a pipeline can lower an Event to a ceiling without losing its text. */
 export function needsPipeline(wire: WireEvent, ceiling: Ceiling): boolean {
-  return ceiling === 'redacted' && captureOf(wire.event) === 'full';
+  return ceiling === 'redacted' && captureOf(attributesOf(wire)) === 'full';
 }
 
 /** Content above an Event's declared level would otherwise bypass the pipeline at ingest. */
@@ -49,13 +49,13 @@ export function gateToOwnLevel(events: readonly WireEvent[]): WireEvent[] {
 type Pipeline = (events: readonly WireEvent[], caller: Principal) => Promise<readonly WireEvent[]>;
 
 /**
- * Checks what a user's pipeline returns. It works on copies, because an original that it had
+ * Checks what a pipeline returns. It works on copies, because an original that it had
  * changed in place would look redacted to the gate, and go out with its full text.
  */
 function guard(redact: RedactionOptions['redact']): Pipeline {
   const warn = oncePerCause(printWarning);
   return async (events, caller) => {
-    const copies = events.map(({ json }) => ({ event: parseStored(json), json }));
+    const copies = events.map(sealedCopy);
     const redacted = await redact(copies, caller);
     try {
       return toWireEvents(redacted, { maxBytes: Infinity });
@@ -75,7 +75,7 @@ export class Redaction {
     checkOptionNames('redactWith', options, OPTIONS);
     const { at, redact } = options;
     this.isAtIngest = at === 'ingest';
-    this.#redact = isTrustedMethod(options, 'redact') ? (redact as Pipeline) : guard(redact);
+    this.#redact = guard(redact);
   }
 
   /** Lowers Events to `redacted`. Rejects if the pipeline does. */

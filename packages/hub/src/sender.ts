@@ -1,5 +1,6 @@
 // A session belongs to its first sender. The hub identifies the sender, and a durable log enforces
 // the rule inside its commit, where there's no race. Other logs rely on `SessionOwners`.
+import { attributesOf } from '@aepkit/envelope/internal';
 import {
   emitsAs,
   isTrusted,
@@ -33,9 +34,10 @@ export function toSender(principal: Principal): Sender {
 export function findWrittenSessions(events: readonly WireEvent[], sender: Sender): string[] {
   const sessions = new Set<string>();
   let lastSession: string | undefined;
-  for (const { event } of events) {
+  for (const wire of events) {
+    const event = attributesOf(wire);
     if (event.session === undefined || event.session === lastSession) continue;
-    if (event.seq === undefined && sender.isExempt(event)) continue;
+    if (event.seq === undefined && sender.isExempt(wire.event)) continue;
     lastSession = event.session;
     sessions.add(lastSession);
   }
@@ -54,7 +56,7 @@ export function sessionTakenError(
   events: readonly WireEvent[],
 ): HubError {
   const takenSessions = new Set<string | undefined>(sessions);
-  const index = events.findIndex(({ event }) => takenSessions.has(event.session));
+  const index = events.findIndex((wire) => takenSessions.has(attributesOf(wire).session));
   return new HubError(
     'session-taken',
     'the session belongs to another sender, since commands address sessions by name alone. Give each session a unique name, such as a UUID, or use the token that started it. On a monitor, its owner can run aep access move to hand it over',

@@ -1,3 +1,4 @@
+import { attributesOf } from '@aepkit/envelope/internal';
 import type { WireEvent } from '@aepkit/envelope';
 
 import type { Commands } from './contracts.js';
@@ -62,7 +63,7 @@ export class SessionOwners {
 
   #record(events: readonly WireEvent[], name: string): void {
     let lastOpen: string | undefined;
-    for (const { event } of events) {
+    for (const event of events.map(attributesOf)) {
       if (event.session === undefined || event.seq === undefined) continue;
       const hasEnded = event.type === 'session.ended';
       // Consecutive Events usually share a session.

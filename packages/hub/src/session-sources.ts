@@ -1,3 +1,4 @@
+import { attributesOf } from '@aepkit/envelope/internal';
 import type { AepEvent, WireEvent } from '@aepkit/envelope';
 import { fitToHeap } from '@aepkit/utils';
 
@@ -28,7 +29,8 @@ export class SessionSources {
   admit(events: readonly WireEvent[], sender: string): void {
     const changed = new Map<string, readonly string[]>();
     let previous: AepEvent | undefined;
-    for (const [index, { event }] of events.entries()) {
+    for (const [index, wire] of events.entries()) {
+      const event = attributesOf(wire);
       const { session, source, seq } = event;
       if (session === undefined || seq === undefined) continue;
       if (previous?.session === session && previous.source === source) continue;

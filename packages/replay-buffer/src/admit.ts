@@ -1,3 +1,4 @@
+import { attributesOf } from '@aepkit/envelope/internal';
 import {
   comparePositions,
   type Position,
@@ -21,7 +22,7 @@ import { detachString } from './stored-text.js';
 
 /** Stores an Event, unless a rule of AEP-0003 §5 or a limit prevents that. */
 export function admitEvent(contents: Contents, wire: WireEvent, sender: string): Admission {
-  const { event } = wire;
+  const event = attributesOf(wire);
   const { session } = event;
   if (session === undefined) return 'unbuffered';
   if (contents.ids.has(event.source, event.id)) return 'duplicate';
@@ -37,9 +38,10 @@ export function admitEvent(contents: Contents, wire: WireEvent, sender: string):
 
 /** Stores an Event at its position, if that takes nothing from another session. */
 export function admitPassiveEvent(contents: Contents, wire: WireEvent, sender: string): Admission {
-  const position = positionOf(wire.event);
+  const position = positionOf(attributesOf(wire));
   if (position === undefined) return 'unbuffered';
-  if (contents.ids.has(wire.event.source, wire.event.id)) return 'duplicate';
+  const { source, id } = attributesOf(wire);
+  if (contents.ids.has(source, id)) return 'duplicate';
   const admission = admitNumbered(contents, wire, { position, sender, isPassive: true });
   return admission === 'late' ? 'unbuffered' : admission;
 }
@@ -50,7 +52,7 @@ function admitNumbered(
   { position, sender, isPassive }: { position: Position; sender: string; isPassive: boolean },
 ): Admission {
   const { session } = position;
-  const { source, type } = wire.event;
+  const { source, type } = attributesOf(wire);
   let buffer = contents.getBuffer(session, source);
   const evictedTo =
     buffer === undefined ? contents.evicted.get({ session, source }) : buffer.evictedTo;
@@ -81,7 +83,7 @@ function admitNumbered(
 
   if (buffer === undefined) {
     makeRoomForSession(contents, sender);
-    const isStartKnown = isSessionStart(wire.event, position);
+    const isStartKnown = isSessionStart(attributesOf(wire), position);
     buffer = contents.addBuffer(owner, { sender, isStartKnown });
   }
   if (!isPassive) contents.markActive(buffer);
@@ -120,7 +122,7 @@ function createOwner({ groups }: Contents, { session, source }: Owner): Owner {
 
 /** Stores a late Event for replays from an offset. Returns whether there was room for it. */
 export function keepLateEvent(contents: Contents, wire: WireEvent, sender: string): boolean {
-  const { session, source, id } = wire.event;
+  const { session, source, id } = attributesOf(wire);
   if (session === undefined || contents.ids.has(source, id)) return false;
   return admitForeign(contents, wire, { session, sender, buffer: undefined }) === 'admitted';
 }
@@ -148,7 +150,7 @@ function admitForeign(
     copy: contents.options.copy,
   });
   contents.addForeign(event);
-  makeRoomForForeign(contents, event, wire.event.type);
+  makeRoomForForeign(contents, event, attributesOf(wire).type);
   if (!event.isStored) return 'unbuffered';
   contents.commit(event);
   return 'admitted';

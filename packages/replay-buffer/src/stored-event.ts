@@ -1,5 +1,10 @@
 import type { AepEvent, EventHead, SeqPosition, WireEvent } from '@aepkit/envelope';
-import { parseStored, type StoredPosition, type StoredWireEvent } from '@aepkit/envelope/internal';
+import {
+  attributesOf,
+  parseStored,
+  type StoredPosition,
+  type StoredWireEvent,
+} from '@aepkit/envelope/internal';
 
 import { EVENT_OVERHEAD_BYTES, nameBytes } from './memory.js';
 import { detachString, restoreText, type StoredText, storeText } from './stored-text.js';
@@ -50,7 +55,7 @@ export class StoredEvent implements StoredPosition {
     this.epoch = position.epoch;
     this.seq = position.seq;
     this.offset = offset;
-    const { id } = wire.event;
+    const { id } = attributesOf(wire);
     const sharedId = copy ? sliceId(text, id) : id;
     this.id = sharedId ?? detachString(id);
     const idBytes = sharedId === undefined ? nameBytes(id) : 0;

@@ -92,7 +92,7 @@ export function countJsonValues(
 }
 
 /** The cost of an array or object. Typical JSON has more characters than this per container. */
-const CONTAINER_WEIGHT = 24;
+export const CONTAINER_WEIGHT = 24;
 
 /**
  * Estimates the cost in bytes of holding a JSON text in parsed form: its length, or up to 24 times

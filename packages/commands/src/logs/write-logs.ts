@@ -7,7 +7,7 @@ import { Readable } from 'node:stream';
 import { LOG_EXTENSION } from '@aepkit/binding-jsonl/internal';
 import { JsonlLog } from '@aepkit/binding-jsonl/writer';
 import type { WireEvent } from '@aepkit/envelope';
-import { trustBatch } from '@aepkit/envelope/internal';
+import { seal } from '@aepkit/envelope/internal';
 import { makeFolder, syncFile, syncFolder } from '@aepkit/utils/files';
 
 import { JsonlLogsError } from './errors.js';
@@ -50,7 +50,7 @@ export async function writeLogs(
   makeFolder(tempFolder);
   const log = new JsonlLog({ root: tempFolder, maxLineBytes: Infinity });
   try {
-    for await (const batch of batches) await log.append(trustBatch(batch));
+    for await (const batch of batches) await log.append(batch.map(seal));
     await log.close();
     const files = await syncTree(tempFolder);
     // Files may have appeared in the meantime.

@@ -1,6 +1,6 @@
 import type { Principal } from '@aepkit/access';
 import type { WireEvent } from '@aepkit/envelope';
-import { headOf } from '@aepkit/envelope/internal';
+import { headOf, textOf } from '@aepkit/envelope/internal';
 
 import {
   type EventLog,
@@ -113,7 +113,7 @@ export class AllSessionsReplay implements ReplaySource {
     for (const step of steps) {
       if (step.type === 'evicted') this.#wasOvertaken = true;
       if (step.type !== 'event' || this.#isNew(step.wire)) yield step;
-      else yield { type: 'repeat', length: step.wire.json.length };
+      else yield { type: 'repeat', length: textOf(step.wire).length };
     }
   }
 

@@ -2,7 +2,7 @@ import { setImmediate } from 'node:timers/promises';
 
 import { isOutsidePrefixes } from '@aepkit/access/internal/principal';
 import type { WireEvent } from '@aepkit/envelope';
-import { headOf } from '@aepkit/envelope/internal';
+import { attributesOf, headOf, textOf } from '@aepkit/envelope/internal';
 
 import { SharedBatch, SharedDelivery } from '../delivery.js';
 import type { LogOffset } from '../event-log.js';
@@ -112,8 +112,9 @@ export class ReplayWrites {
       if (this.#subscriptions.length > 1) this.#matched.push(matching);
     }
     this.#offset = offset;
-    this.#writeChars += wire.json.length;
-    this.#turnChars += wire.json.length;
+    const { length } = textOf(wire);
+    this.#writeChars += length;
+    this.#turnChars += length;
     const isComplete =
       this.#writeChars >= this.#hub.options.replayWriteBytes ||
       this.#deliveries.length >= this.#maxDeliveries;
@@ -152,7 +153,7 @@ function eventMatcher(
     Object.keys(filter.source).every((key) => HEAD_KEYS.includes(key)),
   );
   return (wire) => {
-    const attributes = isHeadEnough ? headOf(wire) : wire.event;
+    const attributes = isHeadEnough ? headOf(wire) : attributesOf(wire);
     return subscriptions.filter(
       ({ closed, filter, consumer }) =>
         !closed &&

@@ -1,3 +1,4 @@
+import { attributesOf } from '@aepkit/envelope/internal';
 import { timeMs, type WireEvent } from '@aepkit/envelope';
 import { HubError, type Ingress, type PeerConnection, type Policy } from '@aepkit/hub';
 import {
@@ -56,7 +57,8 @@ export class IdentityPolicy implements Policy {
   check(events: readonly WireEvent[], { connection: peer }: Ingress): void {
     // Check the name in the `hello` too, since that's what the roster shows.
     this.#checkAgent(peer?.agent, peer, 0);
-    for (const [index, { event }] of events.entries()) this.#checkAgent(event.agent, peer, index);
+    for (const [index, wire] of events.entries())
+      this.#checkAgent(attributesOf(wire).agent, peer, index);
   }
 
   /** Returns the connected peers that have presented a document. */

@@ -1,5 +1,6 @@
 // An agent doesn't know that the server has hidden a part of its question, and would accept any
 // Allow. So the server remembers the question, and refuses an Allow from whoever can't see it.
+import { attributesOf, headOf } from '@aepkit/envelope/internal';
 import type { Principal } from '@aepkit/access';
 import { checkAnswer } from '@aepkit/client/control';
 import { RESPOND } from '@aepkit/client/internal/control';
@@ -47,7 +48,7 @@ export class HiddenQuestions {
   /** Remembers the stored questions that are marked as hidden, since a replica may have done so. */
   addMarked(events: readonly WireEvent[]): void {
     for (const wire of events) {
-      if ((wire.head ?? wire.event).type !== 'attention.requested') continue;
+      if (headOf(wire).type !== 'attention.requested') continue;
       const { event } = wire;
       const isKnown = this.#entries.has(toKey(event.session, event.id));
       if (!isKnown && event.data?.[SHOWN_IN] === 'terminal') this.#remember(event, undefined);
@@ -57,7 +58,7 @@ export class HiddenQuestions {
   /** Forgets the questions that these Events close. */
   observe(events: readonly WireEvent[]): void {
     if (this.#entries.size === 0) return;
-    for (const { event } of events) {
+    for (const event of events.map(attributesOf)) {
       if (REQUEST_ENDS.has(event.type)) this.#entries.delete(toKey(event.session, event.subject));
     }
   }
@@ -76,8 +77,9 @@ export class HiddenQuestions {
     mayPreview: ((caller: Principal) => boolean) | undefined,
   ): void {
     // A command is alone in its batch.
-    const command = via === 'connection' ? events[0]?.event : undefined;
-    if (command?.type !== RESPOND) return;
+    const [first] = events;
+    if (via !== 'connection' || first === undefined || headOf(first).type !== RESPOND) return;
+    const command = first.event;
     const entry = this.#entries.get(toKey(command.session, command.subject));
     if (entry === undefined) return;
     if (entry.sender !== undefined && mayPreview?.(principal) === true) return;

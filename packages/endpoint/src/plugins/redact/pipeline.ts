@@ -1,6 +1,6 @@
 import { MAX_TOKENS } from '@aepkit/access/internal';
 import type { WireEvent } from '@aepkit/envelope';
-import { parseStored } from '@aepkit/envelope/internal';
+import { attributesOf, parseStored, seal } from '@aepkit/envelope/internal';
 import type { RedactorOptions, SessionSecrets } from '@aepkit/redaction';
 import { BoundedMap, serial } from '@aepkit/utils';
 import { Thread, threadUrl } from '@aepkit/utils/threads';
@@ -75,7 +75,8 @@ export class Pipeline {
     const places = events.map((wire) => {
       const treatment = treatmentOf(wire);
       if (treatment === undefined) return undefined;
-      const { json, event } = wire;
+      const { json } = wire;
+      const event = attributesOf(wire);
       const task = this.#findOpenTask(lane, stranger);
       tasks.add(task);
       task.chars += json.length;
@@ -88,7 +89,7 @@ export class Pipeline {
     return events.map((wire, index) => {
       const place = places[index];
       const json = place && results.get(place.task)?.[place.index];
-      return json === undefined ? wire : { json, event: parseStored(json) };
+      return json === undefined ? wire : seal({ json, event: parseStored(json) });
     });
   }
 

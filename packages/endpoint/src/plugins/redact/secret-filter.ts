@@ -1,4 +1,5 @@
 // Decides which secrets to look for in what a hub is about to store.
+import { attributesOf } from '@aepkit/envelope/internal';
 import type { Principal } from '@aepkit/access';
 import { emitsAs, toStranger } from '@aepkit/access/internal/principal';
 import type { WireEvent } from '@aepkit/envelope';
@@ -25,9 +26,10 @@ export function createSecretFilter(options: SecretFilterOptions): SecretFilter {
   return {
     events(events, from) {
       const listed = hasListedSecrets() ? 'listed' : undefined;
-      const treatmentOf = ({ event }: WireEvent): Treatment | undefined => {
-        if (event.data === undefined) return undefined;
-        return removesKnownSecrets(event.type, from) ? 'known' : listed;
+      const treatmentOf = (wire: WireEvent): Treatment | undefined => {
+        const attributes = attributesOf(wire);
+        if (!('data' in attributes)) return undefined;
+        return removesKnownSecrets(attributes.type, from) ? 'known' : listed;
       };
       if (events.every((wire) => treatmentOf(wire) === undefined)) return undefined;
       return pipeline.redact(events, treatmentOf, asSender(from.principal));

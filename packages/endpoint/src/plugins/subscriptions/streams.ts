@@ -1,6 +1,6 @@
 import { mayAccess, type Principal, senderOf } from '@aepkit/access/internal/principal';
 import { type Capture, CAPTURES } from '@aepkit/envelope';
-import { trustBatch } from '@aepkit/envelope/internal';
+import { seal } from '@aepkit/envelope/internal';
 import type { Host } from '@aepkit/plugin';
 import type { EventStream } from '@aepkit/subscription-model';
 
@@ -56,7 +56,7 @@ export class Streams {
     return {
       senders: caller.only?.sender,
       isVisible: (event) => mayAccess(caller, event),
-      lower: (events) => this.#host.hub.lower(trustBatch(events), ceiling, caller),
+      lower: (events) => this.#host.hub.lower(events.map(seal), ceiling, caller),
     };
   }
 

@@ -6,7 +6,7 @@ import type { Principal } from '@aepkit/access';
 import { emitsAs, toKeylessSender } from '@aepkit/access/internal/principal';
 import { httpBinding } from '@aepkit/binding-http/hono';
 import { isCommand, type WireEvent } from '@aepkit/envelope';
-import { trustBatch } from '@aepkit/envelope/internal';
+import { seal } from '@aepkit/envelope/internal';
 import type { History } from '@aepkit/history';
 import {
   type BackendOptions,
@@ -125,7 +125,7 @@ async function store(
   leftOut: number[] | undefined,
 ): Promise<IngestReceipt> {
   try {
-    return await hub.ingest(trustBatch(events), from);
+    return await hub.ingest(events.map(seal), from);
   } catch (error) {
     const isTaken = error instanceof HubError && error.code === 'session-taken';
     if (!isTaken || leftOut === undefined) throw error;
