@@ -1,13 +1,13 @@
 // Decides what a commit stores: who owns each session, and which Events have been stored before.
-import { comparePositions, dedupeKey, positionOf, type WireEvent } from '@aepkit/envelope';
+import { comparePositions, dedupeKey, type WireEvent } from '@aepkit/envelope';
+import { type Attributes, attributesOf, epochOf } from '@aepkit/envelope/internal';
 import type { Admission, Original, Sender } from '@aepkit/hub';
 import { findWrittenSessions, sessionTakenError } from '@aepkit/hub/durable';
-import { defined } from '@aepkit/utils';
+import { defined, groupBy } from '@aepkit/utils';
 
-import { hasSession } from './batches.js';
 import { keyOfEvent, keyOfSession, type Row } from './index-part.js';
-import type { Head, LogIndex } from './log-index.js';
-import type { Contents } from './replay.js';
+import type { Head, LogIndex, Place } from './log-index.js';
+import { hashIdentity } from './recent-ids.js';
 
 const STORED_WITHOUT_DETAILS: Original = {};
 
@@ -20,30 +20,28 @@ interface Submission {
 type Judge = (batch: Submission) => Admission[] | Error;
 
 /** Looks up what a group of batches refers to. Pass each of them to the result, in order. */
-export async function createJudge(
-  contents: Contents,
-  group: readonly Submission[],
-): Promise<Judge> {
-  const all = group.flatMap(({ events }) => events);
+export async function createJudge(index: LogIndex, group: readonly Submission[]): Promise<Judge> {
+  const all: Attributes[] = [];
   const sessions = new Set<string>();
-  let last: string | undefined;
-  for (const { event } of all) {
-    // Consecutive Events usually share a session, and comparing beats hashing.
-    if (event.session !== undefined && event.session !== last) sessions.add(event.session);
-    last = event.session;
+  for (const { events } of group) {
+    for (const wire of events) {
+      const event = attributesOf(wire);
+      const { session } = event;
+      // Consecutive Events usually share a session, and comparing beats hashing.
+      if (session !== undefined && session !== all.at(-1)?.session) sessions.add(session);
+      all.push(event);
+    }
   }
-  const heads = await contents.index.loadHeads(sessions);
-  const resent = await findResent(contents, all, heads);
+  const heads = await index.loadHeads(sessions);
+  const resent = await findResent(index, all, heads);
 
   const claims = new Map<string, string>();
-  const idsBySource = new Map<string, Set<string>>();
-  const admit = (wire: WireEvent, sender: string): Admission => {
-    const { source, id, session, seq } = wire.event;
-    const ids = idsBySource.get(source) ?? new Set();
-    if (resent.has(wire) || ids.has(id)) return 'duplicate';
-    idsBySource.set(source, ids.add(id));
-    if (session !== undefined && seq !== undefined) claims.set(session, sender);
-    return hasSession(wire) ? 'admitted' : 'unbuffered';
+  const admitted = new Map<number, Attributes>();
+  const admit = (event: Attributes, sender: string): Admission => {
+    if (resent.has(event) || !addOnce(admitted, event)) return 'duplicate';
+    if (event.session === undefined) return 'unbuffered';
+    if (event.seq !== undefined) claims.set(event.session, sender);
+    return 'admitted';
   };
   return ({ events, sender }) => {
     const { name } = sender;
@@ -51,78 +49,114 @@ export async function createJudge(
       (session) => (claims.get(session) ?? heads.get(session)?.owner ?? name) !== name,
     );
     if (taken.length > 0) return sessionTakenError(taken, events);
-    return events.map((wire) => admit(wire, name));
+    return events.map((wire) => admit(attributesOf(wire), name));
   };
+}
+
+/** Returns false if the map has the Event. One whose hash is taken gets the next free number. */
+function addOnce(byHash: Map<number, Attributes>, event: Attributes): boolean {
+  for (let key = hashIdentity(event); ; key += 1) {
+    const other = byHash.get(key);
+    if (other === undefined) {
+      byHash.set(key, event);
+      return true;
+    }
+    if (isSameEvent(other, event)) return false;
+  }
+}
+
+function isSameEvent(a: Attributes, b: Attributes): boolean {
+  return a.id === b.id && a.source === b.source;
 }
 
 /** Implements `EventLog.findOriginal`. */
 export async function findOriginal(
-  { index, buffer }: Contents,
+  index: LogIndex,
   wire: WireEvent,
 ): Promise<Original | undefined> {
-  for await (const { part, entry } of index.find(keyOfEvent(wire.event))) {
-    // An entry only records the sender of its last row.
-    const lastRow = [...part.rowsOf(entry)].slice(-1);
-    for await (const original of readEvents(index, lastRow)) {
-      const isSame = dedupeKey(original.event) === dedupeKey(wire.event);
-      if (isSame) return defined({ wire: original, sender: entry.sender });
-    }
-  }
-  if (!buffer.has(wire)) return undefined;
-  return buffer.findForeign(wire) ?? STORED_WITHOUT_DETAILS;
+  const event = attributesOf(wire);
+  const original = await findUnpositioned(index, event);
+  if (original !== undefined) return original;
+  const recent = await confirmRecent(index, [event]);
+  return recent.size > 0 ? STORED_WITHOUT_DETAILS : undefined;
 }
 
-/** A resend is unchanged, so beyond the buffer, it's enough to look at its own position. */
-async function findResent(
-  contents: Contents,
-  events: readonly WireEvent[],
-  heads: ReadonlyMap<string, Head>,
-): Promise<Set<WireEvent>> {
-  const { index, buffer } = contents;
-  const resent = new Set<WireEvent>();
-  const suspects = new Map<string, WireEvent[]>();
-  const unpositioned: WireEvent[] = [];
-  for (const wire of events) {
-    const position = positionOf(wire.event);
-    if (buffer.has(wire)) {
-      resent.add(wire);
-    } else if (position === undefined) {
-      unpositioned.push(wire);
-    } else if (!isAbovePeak(position, heads.get(position.session))) {
-      const list = suspects.get(position.session) ?? [];
-      suspects.set(position.session, list);
-      list.push(wire);
+async function findUnpositioned(index: LogIndex, event: Attributes): Promise<Original | undefined> {
+  for await (const { part, entry } of index.find(keyOfEvent(event))) {
+    // An entry only records the sender of its last row.
+    const lastRow = [...part.rowsOf(entry)].slice(-1);
+    for await (const wire of readEvents(index, lastRow)) {
+      if (isSameEvent(attributesOf(wire), event)) return defined({ wire, sender: entry.sender });
     }
   }
-  for (const wire of index.selectStored(unpositioned, ({ event }) => keyOfEvent(event))) {
-    if ((await findOriginal(contents, wire)) !== undefined) resent.add(wire);
+  return undefined;
+}
+
+/** A resend is unchanged, so beyond the latest Events, it's enough to look at its own position. */
+async function findResent(
+  index: LogIndex,
+  events: readonly Attributes[],
+  heads: ReadonlyMap<string, Head>,
+): Promise<Set<Attributes>> {
+  const resent = await confirmRecent(index, events);
+  const suspects = events.filter((event) => !isAbovePeak(event, heads) && !resent.has(event));
+  if (suspects.length === 0) return resent;
+
+  const unpositioned = suspects.filter(({ seq }) => seq === undefined);
+  for (const event of index.selectStored(unpositioned, keyOfEvent)) {
+    if ((await findUnpositioned(index, event)) !== undefined) resent.add(event);
   }
-  for (const [session, wires] of suspects) {
-    for await (const wire of findInSession(index, session, wires)) resent.add(wire);
+  const positioned = suspects.filter(({ seq }) => seq !== undefined);
+  for (const [session, list] of groupBy(positioned, ({ session = '' }) => session)) {
+    for (const event of await findInSession(index, session, list)) resent.add(event);
   }
   return resent;
 }
 
-function isAbovePeak(position: Head['peak'], head: Head | undefined): boolean {
-  return head === undefined || comparePositions(position, head.peak) > 0;
+/** Returns the Events whose source and id one of the latest stored Events has. */
+async function confirmRecent(
+  index: LogIndex,
+  events: readonly Attributes[],
+): Promise<Set<Attributes>> {
+  const candidates: (Place & { readonly event: Attributes })[] = [];
+  for (const event of events) {
+    for (const place of index.recent.find(hashIdentity(event))) {
+      if (!place.part.isExpired) candidates.push({ ...place, event });
+    }
+  }
+  const confirmed = new Set<Attributes>();
+  if (candidates.length === 0) return confirmed;
+  for await (const page of index.read(candidates)) {
+    for (const { row, wire } of page) {
+      if (wire && isSameEvent(attributesOf(wire), row.event)) confirmed.add(row.event);
+    }
+  }
+  return confirmed;
 }
 
-/** Yields those of a session's Events that are in the files. */
-async function* findInSession(
+function isAbovePeak(event: Attributes, heads: ReadonlyMap<string, Head>): boolean {
+  const { session, seq } = event;
+  if (session === undefined || seq === undefined) return false;
+  const head = heads.get(session);
+  return head === undefined || comparePositions({ epoch: epochOf(event), seq }, head.peak) > 0;
+}
+
+/** Returns those of a session's Events that are in the files. */
+async function findInSession(
   index: LogIndex,
   session: string,
-  wires: readonly WireEvent[],
-): AsyncGenerator<WireEvent> {
-  const seqs = wires.map(({ event }) => event.seq ?? 0).sort((a, b) => a - b);
+  events: readonly Attributes[],
+): Promise<Attributes[]> {
+  const seqs = events.map(({ seq = 0 }) => seq).sort((a, b) => a - b);
   const wanted = new Set(seqs);
-  const keys = new Set(wires.map(({ event }) => dedupeKey(event)));
+  const keys = new Set(events.map(dedupeKey));
   const range = [seqs[0] ?? 0, seqs.at(-1) ?? 0] as const;
   for await (const { part, entry } of index.find(keyOfSession(session), range)) {
     const rows: Row[] = [];
     for (const row of part.rowsOf(entry)) if (wanted.has(row.seq)) rows.push(row);
-    for await (const { event } of readEvents(index, rows)) keys.delete(dedupeKey(event));
+    for await (const wire of readEvents(index, rows)) keys.delete(dedupeKey(attributesOf(wire)));
   }
-  yield* wires.filter(({ event }) => !keys.has(dedupeKey(event)));
+  return events.filter((event) => !keys.has(dedupeKey(event)));
 }
 
 async function* readEvents(index: LogIndex, rows: readonly Row[]): AsyncGenerator<WireEvent> {

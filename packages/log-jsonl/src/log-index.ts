@@ -6,16 +6,24 @@ import { join } from 'node:path';
 import { comparePositions, type SeqPosition, type WireEvent } from '@aepkit/envelope';
 import { evictedError } from '@aepkit/hub/durable';
 import { toKey } from '@aepkit/hub/internal';
-import { BoundedMap, formatCount, formatMegabytes } from '@aepkit/utils';
+import { BoundedMap, formatCount, formatMegabytes, groupBy } from '@aepkit/utils';
 
+import type { Extent } from './batches.js';
 import { type Entry, NONE, type SeqRange } from './index-file.js';
 import { keyOfSession, Part, type PartContext, type Row, sessionOfKey } from './index-part.js';
 import { hashKey } from './key-filter.js';
+import type { PageSizes } from './page-sizes.js';
+import { hashIdentity, RecentIds } from './recent-ids.js';
 import type { Segment, Summary } from './segment.js';
 import type { LocatedBatch } from './segments.js';
 
 /** This many sessions can be active at once before their commits have to read the index files. */
 const MAX_HEADS = 100_000;
+
+/** An Event is rarely smaller, which is how a size becomes a number of ids to remember. */
+const MIN_EVENT_BYTES = 512;
+/** A start reads the ids from at most this much of the newest files. */
+const MAX_REFILL_BYTES = 8_388_608;
 
 /** What a commit needs to know about a session that has an Event with a position. */
 export interface Head {
@@ -31,21 +39,32 @@ export interface Found {
   readonly entry: Entry;
 }
 
+/** Where a line is. */
+export interface Place extends Extent {
+  readonly part: Part;
+}
+
 /** `wire` is undefined if the line is damaged or gone. */
-export interface ReadRow {
-  readonly row: Row;
+export interface ReadRow<T extends Place = Row> {
+  readonly row: T;
   readonly wire: WireEvent | undefined;
 }
 
 export class LogIndex {
   /** Oldest first. Only the last one grows. */
   parts: readonly Part[] = [];
+  /** The latest Events that have a session. */
+  readonly recent: RecentIds<Part>;
+  /** How much of the log counts as its latest Events. */
+  readonly recentBytes: number;
   readonly #context: PartContext;
   readonly #heads = new BoundedMap<Head>(MAX_HEADS);
   readonly #opened = new Map<Segment, Part>();
   #upkeep: Promise<unknown> = Promise.resolve();
 
-  constructor(context: PartContext) {
+  constructor(context: PartContext, recentBytes: number) {
+    this.recent = new RecentIds(recentBytes / MIN_EVENT_BYTES);
+    this.recentBytes = recentBytes;
     this.#context = context;
   }
 
@@ -77,6 +96,7 @@ export class LogIndex {
       );
     }
     for (const part of this.parts) await part.load();
+    await this.#refill();
   }
 
   /** Records what has just been appended. Files are written and deleted in the background. */
@@ -86,6 +106,7 @@ export class LogIndex {
       const part = this.#partFor(batch.block.segment);
       part.add(batch);
       this.#updateHeads(batch, part);
+      this.#remember(batch, part);
     }
     const tasks = this.parts.slice(before, -1).map((part) => part.save());
     if (this.parts[0]?.isExpired === true) {
@@ -143,15 +164,23 @@ export class LogIndex {
     const seen = new Set<string>();
     for (const part of this.parts.filter(({ isExpired }) => !isExpired)) {
       const entries = await part.findUnder(prefixes);
-      // An entry has no rows if it only records a loss.
-      const begun = entries.filter(({ key, rows }) => rows.length > 0 && !seen.has(key));
-      for (const entry of begun.sort((a, b) => (a.rows[0] ?? 0) - (b.rows[0] ?? 0))) {
+      for (const entry of byFirstRow(entries.filter(({ key }) => !seen.has(key)))) {
         seen.add(entry.key);
         yield { session: sessionOfKey(entry.key), known: { part, entry } };
       }
       // Both this lookup and a session's replay pass over a part that has expired.
       if (part.isExpired) throw evictedError();
     }
+  }
+
+  /** Returns the entries of every session, in the order they began. It's only for a small log. */
+  async listSessions(): Promise<Found[][]> {
+    const all: Found[] = [];
+    for (const part of this.parts) {
+      const entries = await part.findStarting([keyOfSession('')]);
+      for (const entry of byFirstRow(entries)) all.push({ part, entry });
+    }
+    return [...groupBy(all, ({ entry }) => entry.key).values()];
   }
 
   /** Returns the heads of the sessions that have one. It must not overlap with `add`. */
@@ -178,19 +207,30 @@ export class LogIndex {
   }
 
   /** Reads the Events of rows, in that order, and in pages that are bounded in bytes. */
-  async *read(rows: readonly Row[]): AsyncGenerator<readonly ReadRow[]> {
+  async *read<T extends Place>(rows: Iterable<T>): AsyncGenerator<readonly ReadRow<T>[]> {
     const { segments } = this.#context;
-    const { pageRows, pageLength } = segments.pageSizes;
-    let page: Row[] = [];
-    let bytes = 0;
-    for (const [index, row] of rows.entries()) {
-      page.push(row);
-      bytes += row.size;
-      const hasRoom = page.length < pageRows && bytes < pageLength;
-      if (hasRoom && rows[index + 1]?.part === row.part) continue;
-      const wires = await segments.readLines(row.part.segment, page);
-      yield page.map((each, line) => ({ row: each, wire: wires[line] }));
-      [page, bytes] = [[], 0];
+    for (const page of paginate(rows, segments.pageSizes)) {
+      const wires = await segments.readLines(page[0].part.segment, page);
+      yield page.map((row, line) => ({ row, wire: wires[line] }));
+    }
+  }
+
+  async #refill(): Promise<void> {
+    const { segments } = this.#context;
+    const bytes = Math.min(this.recentBytes, MAX_REFILL_BYTES);
+    let laterBytes = segments.blocks.reduce((sum, { size }) => sum + size, 0);
+    for (const part of this.parts) {
+      for (const block of part.segment.blocks) {
+        laterBytes -= block.size;
+        if (laterBytes >= bytes) continue;
+        for (const batch of await segments.locate(block)) this.#remember(batch, part);
+      }
+    }
+  }
+
+  #remember({ lines }: LocatedBatch, part: Part): void {
+    for (const line of lines) {
+      if (line.event.session !== undefined) this.recent.add(hashIdentity(line.event), part, line);
     }
   }
 
@@ -239,6 +279,33 @@ export class LogIndex {
       head.part = part;
     }
   }
+}
+
+/** Leaves out the entries without rows, which only record a loss. */
+function byFirstRow(entries: readonly Entry[]): Entry[] {
+  return entries
+    .filter(({ rows }) => rows.length > 0)
+    .sort((a, b) => (a.rows[0] ?? 0) - (b.rows[0] ?? 0));
+}
+
+/** A page's rows are all in one part. */
+function* paginate<T extends Place>(
+  rows: Iterable<T>,
+  { pageRows, pageLength }: PageSizes,
+): Generator<[T, ...T[]]> {
+  let page: [T, ...T[]] | undefined;
+  let bytes = 0;
+  for (const row of rows) {
+    if (page?.[0].part === row.part && page.length < pageRows && bytes < pageLength) {
+      page.push(row);
+      bytes += row.size;
+    } else {
+      if (page !== undefined) yield page;
+      page = [row];
+      bytes = row.size;
+    }
+  }
+  if (page !== undefined) yield page;
 }
 
 export function higher(a: SeqPosition, b: SeqPosition): SeqPosition {

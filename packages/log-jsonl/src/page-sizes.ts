@@ -7,7 +7,7 @@ export interface PageSizes {
   readonly blockBytes: number;
   /** How much of a file a start reads at once. */
   readonly scanBytes: number;
-  /** A page ends after this many UTF-16 units. A larger block is read again for the rest. */
+  /** A page ends after about this many bytes. A larger block is read again for the rest. */
   readonly pageLength: number;
   /** A page that's read through the index also ends after this many Events. */
   readonly pageRows: number;

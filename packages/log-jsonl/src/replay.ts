@@ -1,10 +1,8 @@
-// The files hold everything, in log order, and the buffer is a cache of their end. A replay that
-// names sessions, types or severities reads only their lines, which the index finds.
-import { dedupeKey } from '@aepkit/envelope';
-import { lowestPositions } from '@aepkit/envelope/internal';
+// The files hold everything, in log order. A replay that names sessions, types or severities reads
+// only their lines, which the index finds.
+import { attributesOf, lowestPositions, textOf } from '@aepkit/envelope/internal';
 import type { LogOffset, Replayed, ReplayFrom, ReplayHint } from '@aepkit/hub';
 import { evictedError } from '@aepkit/hub/durable';
-import { type ReplayBuffer, ReplayEvictedError } from '@aepkit/replay-buffer';
 import { wantsSession } from '@aepkit/replay-buffer/internal';
 
 import { toLogError } from './errors.js';
@@ -12,14 +10,15 @@ import { namesKinds, namesSessions, rowFinder } from './find-rows.js';
 import type { Row } from './index-part.js';
 import type { LogIndex } from './log-index.js';
 import type { Segments } from './segments.js';
-import { replaySession } from './session-replay.js';
+import { replayAllSessions, replaySession } from './session-replay.js';
 
 type OffsetFrom = Omit<Extract<ReplayFrom, { type: 'offset' }>, 'type'>;
 type Step = Required<Extract<Replayed, { type: 'event' }>>;
 
 export interface Contents {
   readonly segments: Segments;
-  readonly buffer: ReplayBuffer;
+  /** How many Events of a session a replay by position can have. */
+  readonly depth: number;
   readonly index: LogIndex;
 }
 
@@ -40,8 +39,8 @@ async function* replayFrom(
   upTo: LogOffset,
   hint: ReplayHint = {},
 ): AsyncGenerator<readonly Replayed[]> {
-  const { index, buffer, segments } = contents;
-  const view = { index, upTo, depth: buffer.perSession, sortedRows: segments.pageSizes.sortedRows };
+  const { index, depth, segments } = contents;
+  const view = { index, upTo, depth, sortedRows: segments.pageSizes.sortedRows };
   const { sessions, sessionPrefixes } = hint;
   if (from.type === 'positions') {
     for (const [session, after] of lowestPositions(from.positions)) {
@@ -93,7 +92,7 @@ async function* readIndexed(
 }
 
 function sessionOf({ wire }: Pick<Step, 'wire'>): string {
-  return wire.event.session ?? '';
+  return attributesOf(wire).session ?? '';
 }
 
 /** Stops before the first page with an unreadable line. */
@@ -114,51 +113,42 @@ async function* readRows(
   return { lastRead };
 }
 
-/** Goes session by session while the buffer has everything, and otherwise in log order. */
+/** Goes session by session while the log is small and whole, and otherwise in log order. */
 async function* replayAll(
   contents: Contents,
   upTo: LogOffset,
   hint: ReplayHint,
 ): AsyncGenerator<readonly Replayed[]> {
-  const { segments, buffer } = contents;
-  const { start } = segments;
-  const sent = new Set<string>();
-  const chunks = buffer.replay({ type: 'all' }, upTo);
-  while (buffer.stats().evicted === 0) {
-    const { done, value: chunk } = chunks.next();
-    if (done === true) return;
-    for (const step of chunk) if (step.type === 'event') sent.add(dedupeKey(step.wire.event));
-    yield chunk;
-  }
-
-  if (segments.start > start) throw evictedError();
-  const isDue = (step: Replayed) => step.type !== 'event' || !sent.has(dedupeKey(step.wire.event));
-  for await (const chunk of replayLog(contents, { offset: start, skipEvicted: true }, upTo, hint)) {
-    yield sent.size === 0 ? chunk : chunk.filter(isDue);
+  const { segments, index } = contents;
+  const isWhole = segments.start === 0 && index.parts.every((part) => part.isComplete);
+  if (!isWhole || segments.bytes > index.recentBytes) {
+    yield* replayLog(contents, { offset: segments.start, skipEvicted: true }, upTo, hint);
+  } else if (namesKinds(hint)) {
+    const findRows = rowFinder(hint, segments.pageSizes);
+    const wanted = new Set<LogOffset>();
+    for (const part of index.parts) {
+      for (const { offset } of await findRows(part, 0, upTo)) wanted.add(offset);
+    }
+    if (segments.start > 0) throw evictedError();
+    yield* replayAllSessions(index, ({ offset }) => wanted.has(offset));
+  } else {
+    yield* replayAllSessions(index, ({ offset }) => offset <= upTo);
   }
 }
 
-/** Reads from the buffer until it lacks an Event, and from the files from there on. */
 async function* replayLog(
   contents: Contents,
-  { offset: after, skipEvicted = false }: OffsetFrom,
+  from: OffsetFrom,
   upTo: LogOffset,
   hint: ReplayHint = {},
 ): AsyncGenerator<readonly Replayed[]> {
-  const { segments, buffer } = contents;
-  let offset = skipEvicted ? Math.max(after, segments.start) : after;
-  if (offset < Math.min(segments.start, upTo)) throw evictedError();
-  try {
-    for (const chunk of buffer.replay({ type: 'offset', offset }, upTo)) {
-      offset = chunk.findLast((step) => step.type === 'event')?.offset ?? offset;
-      yield chunk;
-    }
-  } catch (error) {
-    if (!(error instanceof ReplayEvictedError)) throw error;
-    if (offset < segments.start) throw error;
-    if (namesKinds(hint)) yield* readIndexed(contents, { offset, skipEvicted }, upTo, hint);
-    else yield* readFiles(segments, { offset, skipEvicted }, upTo);
+  const { segments } = contents;
+  if (from.skipEvicted !== true && from.offset < Math.min(segments.start, upTo)) {
+    throw evictedError();
   }
+  yield* namesKinds(hint)
+    ? readIndexed(contents, from, upTo, hint)
+    : readFiles(segments, from, upTo);
 }
 
 async function* readFiles(
@@ -191,6 +181,7 @@ async function readPage(
   const block = segments.findBlock(after);
   if (block === undefined) return { steps: [], end: upTo };
   const end = Math.min(block.end, upTo);
+  const { pageLength } = segments.pageSizes;
   const steps: Step[] = [];
   let length = 0;
   for (const batch of await segments.read(block)) {
@@ -198,8 +189,11 @@ async function readPage(
       const offset = batch.end - batch.events.length + index + 1;
       if (offset <= after || offset > end) continue;
       steps.push({ type: 'event', wire, offset });
-      length += wire.json.length;
-      if (length >= segments.pageSizes.pageLength) return { steps, end: offset };
+      const text = textOf(wire);
+      // A page mustn't keep a much larger block in memory.
+      if (block.size > 2 * pageLength && typeof text !== 'string') text.detach();
+      length += text.length;
+      if (length >= pageLength) return { steps, end: offset };
     }
   }
   return { steps, end };

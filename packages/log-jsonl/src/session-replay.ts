@@ -1,6 +1,6 @@
-// Replays one session from the index, in position order (AEP-0003 §5).
+// Replays sessions from the index, in position order (AEP-0003 §5).
 import { comparePositions, positionOf, type SeqPosition } from '@aepkit/envelope';
-import { compareStored, type StoredPosition } from '@aepkit/envelope/internal';
+import { attributesOf, compareStored, type StoredPosition } from '@aepkit/envelope/internal';
 import type { LogOffset, Replayed } from '@aepkit/hub';
 import { evictedError } from '@aepkit/hub/durable';
 import { MIN_POSITION, unknownSessionEnd } from '@aepkit/hub/internal';
@@ -8,7 +8,7 @@ import { hasGapBefore } from '@aepkit/replay-buffer/internal';
 
 import { NONE } from './index-file.js';
 import { keyOfSession, type Part, type Row } from './index-part.js';
-import { type Found, higher, type LogIndex } from './log-index.js';
+import { type Found, higher, type LogIndex, type ReadRow } from './log-index.js';
 
 /** A row at its place in a replay. An Event without a position takes that of its anchor. */
 interface Placed extends StoredPosition {
@@ -50,15 +50,15 @@ export async function* replaySession(
   for await (const page of readInOrder(view, start.isDue, oldest)) {
     const steps: Replayed[] = [];
     for (const { row, wire } of page) {
-      if (wire?.event.session !== session) {
+      if (wire === undefined || attributesOf(wire).session !== session) {
         if (row.part.isExpired) throw evictedError();
         hasGap = after !== undefined;
         continue;
       }
-      const position = positionOf(wire.event);
+      const position = positionOf(attributesOf(wire));
       if (position !== undefined && previous !== undefined) {
         const mayHaveGap = unconfirmed !== undefined || row.offset > damageStart;
-        if (mayHaveGap && hasGapBefore(wire.event, previous)) hasGap = true;
+        if (mayHaveGap && hasGapBefore(attributesOf(wire), previous)) hasGap = true;
         if (hasGap) steps.push({ type: 'exhausted', ...position });
         hasGap = false;
         unconfirmed = undefined;
@@ -70,6 +70,40 @@ export async function* replaySession(
   }
 
   yield [toEnd(session, { hasGap, unconfirmed })];
+}
+
+/** Replays the rows that are due of every session, in the order in which the sessions began. */
+export async function* replayAllSessions(
+  index: LogIndex,
+  isDue: (row: Row) => boolean,
+): AsyncGenerator<readonly Replayed[]> {
+  const { parts } = index;
+  const sessions = await index.listSessions();
+  function* rowsInOrder(): Generator<Row> {
+    for (const entries of sessions) {
+      const placed = entries.flatMap(createPlacer()).filter(({ row }) => isDue(row));
+      for (const { row } of placed.sort(compareStored)) yield row;
+    }
+  }
+
+  let current: string | undefined;
+  const end = (): Replayed[] =>
+    current === undefined ? [] : [{ type: 'session-end', session: current }];
+  // Short sessions share a page, since a read for each would take several times as long.
+  for await (const page of index.read(rowsInOrder())) {
+    if (parts[0]?.isExpired === true) break;
+    const steps: Replayed[] = [];
+    for (const { wire } of page) {
+      if (wire === undefined) continue;
+      const { session } = attributesOf(wire);
+      if (session !== current) steps.push(...end());
+      current = session;
+      steps.push({ type: 'event', wire });
+    }
+    yield steps;
+  }
+  if (parts[0]?.isExpired === true) throw evictedError();
+  yield end();
 }
 
 /** The index doesn't list what was already unreadable, so only a jump in position gives it away. */
@@ -126,7 +160,7 @@ async function* readInOrder(
   view: View,
   isDue: Start['isDue'],
   oldest: Part | undefined,
-): ReturnType<LogIndex['read']> {
+): AsyncGenerator<readonly ReadRow[]> {
   let isUnread = isDue;
   for (;;) {
     const rows = await findFirstRows(view, isUnread);
@@ -146,17 +180,23 @@ async function findFirstRows(
   isDue: Start['isDue'],
 ): Promise<Placed[]> {
   let rows: Placed[] = [];
-  let anchor: SeqPosition = MIN_POSITION;
-  for await (const { part, entry } of index.find(keyOfSession(session), undefined, known)) {
-    for (const row of part.rowsOf(entry)) {
-      anchor = higher(anchor, row);
-      const { epoch, seq } = row.seq === NONE ? anchor : row;
-      const placed = { epoch, seq, offset: row.offset, row };
-      if (row.offset <= upTo && isDue(placed)) rows.push(placed);
-    }
+  const place = createPlacer();
+  for await (const found of index.find(keyOfSession(session), undefined, known)) {
+    rows = rows.concat(place(found).filter((placed) => placed.offset <= upTo && isDue(placed)));
     rows.sort(compareStored);
     // Trimming after each part bounds the memory that a long session takes.
     rows = rows.slice(0, sortedRows);
   }
   return rows;
+}
+
+/** Pass a session's entries to the result, oldest first. */
+function createPlacer(): (found: Found) => Placed[] {
+  let anchor: SeqPosition = MIN_POSITION;
+  return ({ part, entry }) =>
+    Array.from(part.rowsOf(entry), (row) => {
+      anchor = higher(anchor, row);
+      const { epoch, seq } = row.seq === NONE ? anchor : row;
+      return { epoch, seq, offset: row.offset, row };
+    });
 }

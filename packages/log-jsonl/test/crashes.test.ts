@@ -12,21 +12,27 @@ import { basename, join } from 'node:path';
 import { fakeClock } from '@aepkit/testkit/fake-clock';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 
-import { event, fileMethods, padded, range, read, readAll, sender, setup } from './support.js';
+import {
+  event,
+  fileMethods,
+  padded,
+  range,
+  read,
+  readAll,
+  replaceFlushes,
+  sender,
+  setup,
+} from './support.js';
 
 /** A store that knows how much of each file has been flushed. */
 async function setupDisk() {
   const store = await setup();
   const flushedBytes = new Map<number, number>();
-  const methods = await fileMethods();
-  for (const name of ['sync', 'datasync'] as const) {
-    const spy = vi.spyOn(methods, name).mockImplementation(async function (this: FileHandle) {
-      const { ino, size } = fstatSync(this.fd);
-      await this.stat();
-      flushedBytes.set(ino, size);
-    });
-    onTestFinished(() => spy.mockRestore());
-  }
+  await replaceFlushes(async (file) => {
+    const { ino, size } = fstatSync(file.fd);
+    await file.stat();
+    flushedBytes.set(ino, size);
+  });
   return {
     ...store,
     flushedBytes,

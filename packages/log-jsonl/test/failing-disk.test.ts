@@ -1,13 +1,12 @@
 import { fstatSync, promises, statSync } from 'node:fs';
-import type { FileHandle } from 'node:fs/promises';
 
 import { fakeClock } from '@aepkit/testkit/fake-clock';
 import { needs, replaceBuiltins } from '@aepkit/testkit/system';
 import { withResolvers } from '@aepkit/utils';
-import { expect, it, onTestFinished, vi } from 'vitest';
+import { expect, it } from 'vitest';
 
 import type { FileLogOptions } from '../src/index.js';
-import { event, fileMethods, padded, range, read, setup } from './support.js';
+import { event, padded, range, read, replaceFlushes, setup } from './support.js';
 
 const REFUSED = { code: 'unavailable', advice: expect.stringMatching(/^the disk is full. Free/) };
 
@@ -16,17 +15,13 @@ async function setupDisk(options: Partial<FileLogOptions> = {}) {
   const clock = fakeClock();
   const store = await setup();
   const disk = { isFailing: false, flushes: 0, holes: new Set<number>() };
-  const methods = await fileMethods();
-  for (const name of ['sync', 'datasync'] as const) {
-    const spy = vi.spyOn(methods, name).mockImplementation(function (this: FileHandle) {
-      const stats = fstatSync(this.fd);
-      disk.flushes += 1;
-      if (!disk.isFailing || !stats.isFile() || disk.holes.has(stats.ino)) return Promise.resolve();
-      disk.holes.add(stats.ino);
-      return Promise.reject(Object.assign(new Error('no space'), { code: 'ENOSPC' }));
-    });
-    onTestFinished(() => spy.mockRestore());
-  }
+  await replaceFlushes((file) => {
+    const stats = fstatSync(file.fd);
+    disk.flushes += 1;
+    if (!disk.isFailing || !stats.isFile() || disk.holes.has(stats.ino)) return Promise.resolve();
+    disk.holes.add(stats.ino);
+    return Promise.reject(Object.assign(new Error('no space'), { code: 'ENOSPC' }));
+  });
   const { writeFile } = promises;
   replaceBuiltins(promises, {
     async writeFile(...args: Parameters<typeof writeFile>) {
@@ -45,7 +40,7 @@ it('after a failed flush, even a duplicate is refused until the file is on the d
   await log.append([event(0)]);
   disk.isFailing = true;
   await clock.advance(1000);
-  expect(await reported).toMatchObject({ code: 'sync-failed' });
+  expect(await reported).toMatchObject(REFUSED);
   for (const seq of [0, 1]) await expect(log.append([event(seq)])).rejects.toMatchObject(REFUSED);
   expect(await read(log)).toEqual([0]);
 

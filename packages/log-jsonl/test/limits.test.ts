@@ -3,12 +3,12 @@ import type { FileHandle } from 'node:fs/promises';
 import { join } from 'node:path';
 import { Writable } from 'node:stream';
 
-import { JsonlWriter } from '@aepkit/binding-jsonl/writer';
 import { fakeClock } from '@aepkit/testkit/fake-clock';
 import { replaceBuiltins } from '@aepkit/testkit/system';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 
 import type { Deletion, FileLog, FileLogOptions } from '../src/index.js';
+import { SegmentWriter } from '../src/segment-writer.js';
 import { event, fileMethods, padded, range, read, readAll, sender, setup } from './support.js';
 
 const HOUR_MS = 3_600_000;
@@ -333,7 +333,7 @@ describe('a limit of age', () => {
     await before.append([event(0)]);
     await before.close();
     await clock.advance(DAY_MS);
-    const append = vi.spyOn(JsonlWriter.prototype, 'append').mockRejectedValueOnce(DISK_FULL);
+    const append = vi.spyOn(SegmentWriter.prototype, 'write').mockRejectedValueOnce(DISK_FULL);
     onTestFinished(() => append.mockRestore());
     await (await open(TWO_HOURS)).close();
     expect([files().length, await read(await open())]).toEqual([1, ['gap']]);
@@ -360,7 +360,7 @@ it.each([
 it("a torn batch is a gap even if the start can't record it", async () => {
   const { open, files, size } = await setupLargeFile();
   fs.truncateSync(files()[0]!, size() - 5);
-  const append = vi.spyOn(JsonlWriter.prototype, 'append').mockRejectedValue(DISK_FULL);
+  const append = vi.spyOn(SegmentWriter.prototype, 'write').mockRejectedValue(DISK_FULL);
   const log = await open().finally(() => append.mockRestore());
   await fill(log, 12, 13);
   expect(await log.findLoss(11)).toBe(12);

@@ -116,7 +116,6 @@ async function inFiles({ depth, ...first }: Limits): Promise<Store> {
         retentionMs: hours === AMPLE ? undefined : hours * HOUR_MS,
         buffer: depth,
         bufferBytes: depth ** 2 * 800,
-        cache: { chunk: 2 },
         fsync: DAY_MS,
         pageSizes: {
           minFileBytes: 1,
