@@ -91,7 +91,7 @@ export async function receiveEvents(
   const sender = options.sender === undefined ? OWNER : `user:${options.sender}`;
   const caller: Sender = {
     ...bodyOwner(getOrCreateBudget(limits), sender),
-    ingest: (body, shape = 'batch') => readEvents(body, { shape, limits, store }),
+    ingest: (body, shape = 'batch', given) => readEvents(body, { ...given, shape, limits, store }),
   };
 
   return serveRoute('receiveEvents', request, async (context) => {
@@ -130,7 +130,7 @@ export function receive(request: RequestView, caller: Sender, limits: Limits): P
   const shape = parseContentType(request.header('content-type'));
   const { maxEventBytes, maxBodyBytes, bodyTimeoutMs: timeoutMs } = limits;
   const maxBytes = shape === 'single' ? Math.min(maxEventBytes, maxBodyBytes) : maxBodyBytes;
-  const use = (body: Buffer) => caller.ingest(body, shape);
+  const use = (body: Buffer) => caller.ingest(body, shape, { transfer: true });
   return readBody(request, { owner: caller, maxBytes, timeoutMs, use });
 }
 

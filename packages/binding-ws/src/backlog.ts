@@ -1,4 +1,4 @@
-import { EventBytes } from '@aepkit/binding/internal/node';
+import { proveMessage } from '@aepkit/binding/internal/node';
 import type { WireEvent } from '@aepkit/envelope';
 import { seal } from '@aepkit/envelope/internal';
 import { Fifo } from '@aepkit/utils';
@@ -8,8 +8,6 @@ import type { Message } from './wire.js';
 
 /** What a queued message costs beyond its text, so that empty ones count too. */
 export const MESSAGE_OVERHEAD_BYTES = 64;
-
-const EVENT_ITEM = { type: 'event' } as const;
 
 /** A decoded {@link Message}. */
 export type InboundMessage = DecodedMessage | { readonly type: 'binary' | 'leaving' };
@@ -71,12 +69,13 @@ export class Backlog {
   }
 
   #decode(message: Uint8Array): DecodedMessage {
-    const bytes = Buffer.from(message.buffer, message.byteOffset, message.length);
-    const isWithinLimit = bytes.length <= this.#limits.maxEventBytes;
-    const proven = isWithinLimit ? new EventBytes(bytes).prove(0, bytes.length) : undefined;
-    if (proven !== undefined) return Object.assign(proven, EVENT_ITEM);
+    const isWithinLimit = message.length <= this.#limits.maxEventBytes;
+    const proven = isWithinLimit ? proveMessage(message) : undefined;
+    if (proven !== undefined) return proven;
     const decoded = decodeMessage(message, this.#limits);
-    return decoded.type === 'event' ? Object.assign(seal(decoded), EVENT_ITEM) : decoded;
+    return decoded.type === 'event'
+      ? Object.assign(seal(decoded), { type: decoded.type })
+      : decoded;
   }
 }
 

@@ -1,17 +1,25 @@
 import { isUtf8 } from 'node:buffer';
 
-import { type AepEvent, isCommand, parseEvent, type WireEvent } from '@aepkit/envelope';
-import { DEFAULT_MAX_BYTES, type EncodedText, seal, SealedEvent } from '@aepkit/envelope/internal';
-import { CONTAINER_WEIGHT, ignoreErrors } from '@aepkit/utils';
+import {
+  type AepEvent,
+  type EventItem,
+  isCommand,
+  parseEvent,
+  type WireEvent,
+} from '@aepkit/envelope';
+import {
+  checkEnvelope,
+  DEFAULT_MAX_BYTES,
+  type EncodedText,
+  seal,
+  SealedEvent,
+} from '@aepkit/envelope/internal';
+import { CONTAINER_WEIGHT } from '@aepkit/utils';
 
-import { hasText, JsonScanner } from './scan-json.js';
+import { AttributeReader } from './attribute-reader.js';
 
 const LF = 0x0a;
 const CR = 0x0d;
-const SPACE = 0x20;
-const OPEN_BRACE = 0x7b;
-const CLOSE_BRACE = 0x7d;
-const DATA_NAME = '"data":';
 
 /**
  * Reads the Events in a buffer, and leaves their text in it. So nobody may change it afterward.
@@ -19,12 +27,12 @@ const DATA_NAME = '"data":';
 export class EventBytes {
   readonly #bytes: Buffer;
   readonly #isUtf8: boolean;
-  readonly #scanner: JsonScanner;
+  readonly #reader: AttributeReader;
 
   constructor(bytes: Buffer) {
     this.#bytes = bytes;
     this.#isUtf8 = isUtf8(bytes);
-    this.#scanner = new JsonScanner(bytes);
+    this.#reader = new AttributeReader(bytes);
   }
 
   /**
@@ -41,45 +49,29 @@ export class EventBytes {
     return seal(parseEvent(input, options));
   }
 
-  /**
-   * Returns an Event without having decoded its `data`, or undefined if that isn't easy. The scanner
-   * checks `data`, and `parseEvent` checks the line with `{}` in its place.
-   */
+  /** Returns a valid Event without having decoded its `data`, or undefined if that isn't easy. */
   prove(start: number, lineEnd: number): WireEvent | undefined {
     const bytes = this.#bytes;
     // A longer line could have too many values.
     if (!this.#isUtf8 || lineEnd - start > DEFAULT_MAX_BYTES) return undefined;
     let end = lineEnd;
     while (end > start && (bytes[end - 1] === LF || bytes[end - 1] === CR)) end -= 1;
-    const dataStart = this.#findData(start, end);
-    if (dataStart === undefined) return undefined;
-    const dataEnd = this.#scanner.scan(dataStart);
-    if (dataEnd >= end) return undefined;
-
-    const isLast = dataEnd + 1 === end && bytes[dataEnd] === CLOSE_BRACE;
-    const rest = isLast ? '}' : bytes.toString('utf8', dataEnd, end);
-    const attributes = parseAttributes(`${bytes.toString('utf8', start, dataStart)}{}${rest}`);
-    if (attributes === undefined) return undefined;
-    const text = new Slice(bytes, start, end, this.#scanner.containers + 1);
+    const attributes = this.#reader.read(start, end) as AepEvent | undefined;
+    if (attributes === undefined || checkEnvelope(attributes, 0).issue !== undefined) {
+      return undefined;
+    }
+    // A command has to keep the whitespace around it (AEP-0004 §4.4).
+    if (isCommand(attributes.type)) return undefined;
+    const text = new Slice(bytes, start, end, this.#reader.containers);
     return new SealedEvent(attributes, text, false);
-  }
-
-  /**
-   * In a valid Event, `":` ends a name if a letter precedes it, and no member but `data` holds an
-   * object. So if the rest is valid, an Event's second brace opens its `data` if it follows that name.
-   */
-  #findData(start: number, end: number): number | undefined {
-    const bytes = this.#bytes;
-    const brace = bytes.indexOf(OPEN_BRACE, start + 1);
-    const name = brace - DATA_NAME.length - (bytes[brace - 1] === SPACE ? 1 : 0);
-    return name > start && brace < end && hasText(bytes, name, DATA_NAME) ? brace : undefined;
   }
 }
 
-function parseAttributes(text: string): AepEvent | undefined {
-  const wire = ignoreErrors(() => parseEvent(text));
-  // `json` differs if there's whitespace to remove, and a command also has to keep what's removed.
-  return wire?.json === text && !isCommand(wire.event.type) ? wire.event : undefined;
+/** Like {@link EventBytes.prove}, for a message that may be an Event. */
+export function proveMessage(message: Uint8Array): EventItem | undefined {
+  const bytes = Buffer.from(message.buffer, message.byteOffset, message.length);
+  const wire = new EventBytes(bytes).prove(0, bytes.length);
+  return wire && Object.assign(wire, { type: 'event' } as const);
 }
 
 class Slice implements EncodedText {

@@ -1,4 +1,4 @@
-export { EventBytes } from './event-bytes.js';
+export { EventBytes, proveMessage } from './event-bytes.js';
 export { byteLengthOf, joinParts, writePart } from './join-parts.js';
 export { readEvents } from './read-events.js';
 export type { FramePart } from './sink.js';

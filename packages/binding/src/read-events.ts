@@ -5,7 +5,7 @@ import { attributesOf, describeLineError } from '@aepkit/envelope/internal';
 import { countJsonValues, isCount, jsonWeight, serial } from '@aepkit/utils';
 import { RouteError } from '@aepkit/utils/http';
 
-import type { BodyShape } from './backend.js';
+import type { BodyShape, IngestOptions } from './backend.js';
 import { EventBytes } from './event-bytes.js';
 import type { Limits } from './limits.js';
 import { toRejection } from './rejection.js';
@@ -22,7 +22,7 @@ const MAX_BATCH_VALUES = 1_500_000;
 const denseBodyQueue = serial();
 
 /** How {@link readEvents} reads a body, and what it does with the Events. */
-export interface ReadEventsOptions {
+export interface ReadEventsOptions extends IngestOptions {
   readonly shape: BodyShape;
   readonly limits: Limits;
   /** Called once, and only if every Event is valid. */
@@ -39,10 +39,11 @@ export interface ReadEventsOptions {
  */
 export async function readEvents(
   body: Uint8Array,
-  { shape, limits, store }: ReadEventsOptions,
+  { shape, limits, store, transfer }: ReadEventsOptions,
 ): Promise<number> {
   // The Events stay in these bytes, and a binding may reuse its own.
-  const bytes = Buffer.from(body);
+  const bytes =
+    transfer === true ? Buffer.from(body.buffer, body.byteOffset, body.length) : Buffer.from(body);
   const spans = splitBody(bytes, shape, limits);
   const parse = () => parseLines(bytes, spans, { shape, limits });
   const events = await (isDense(bytes, spans) ? denseBodyQueue(parse) : parse());

@@ -45,15 +45,15 @@ function toTable(chars: string): Uint8Array {
 export class JsonScanner {
   /** The number of arrays and objects in the last scan. */
   containers = 0;
+  readonly view: DataView;
   readonly #bytes: Uint8Array;
-  readonly #view: DataView;
   readonly #end: number;
   #openNames = 0;
 
   constructor(bytes: Uint8Array) {
     this.#bytes = bytes;
     this.#end = bytes.length;
-    this.#view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
+    this.view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
   }
 
   /** Scans one value. It's only proven if the result is before the end of the buffer. */
@@ -63,21 +63,38 @@ export class JsonScanner {
     return this.#value(at, 0);
   }
 
+  /** Scans a string that has no escapes. */
+  plainString(start: number): number {
+    const bytes = this.#bytes;
+    if (bytes[start] !== QUOTE) return this.#end;
+    for (let at = this.#plainText(start + 1); ; at += 1) {
+      const byte = bytes[at] ?? 0;
+      if (byte === QUOTE) return at + 1;
+      if (byte < SPACE || byte === BACKSLASH) return this.#end;
+    }
+  }
+
+  blanks(start: number): number {
+    let at = start;
+    while (this.#bytes[at] === SPACE || this.#bytes[at] === TAB) at += 1;
+    return at;
+  }
+
   #value(at: number, depth: number): number {
     const byte = this.#bytes[at];
     if (byte === QUOTE) return this.#string(at + 1);
     if (byte !== OPEN_BRACE && byte !== OPEN_BRACKET) return this.#scalar(at);
     if (depth === MAX_DEPTH) return this.#end;
     this.containers += 1;
-    const first = this.#blanks(at + 1);
+    const first = this.blanks(at + 1);
     return byte === OPEN_BRACE ? this.#members(first, depth + 1) : this.#items(first, depth + 1);
   }
 
   #items(start: number, depth: number): number {
     const bytes = this.#bytes;
     if (bytes[start] === CLOSE_BRACKET) return start + 1;
-    for (let at = start; ; at = this.#blanks(at + 1)) {
-      at = this.#blanks(this.#value(at, depth));
+    for (let at = start; ; at = this.blanks(at + 1)) {
+      at = this.blanks(this.#value(at, depth));
       if (bytes[at] !== COMMA) return bytes[at] === CLOSE_BRACKET ? at + 1 : this.#end;
     }
   }
@@ -86,10 +103,10 @@ export class JsonScanner {
     const bytes = this.#bytes;
     if (bytes[start] === CLOSE_BRACE) return start + 1;
     const firstName = this.#openNames;
-    for (let at = start; ; at = this.#blanks(at + 1)) {
-      at = this.#blanks(this.#name(at, firstName));
+    for (let at = start; ; at = this.blanks(at + 1)) {
+      at = this.blanks(this.#name(at, firstName));
       if (bytes[at] !== COLON) return this.#end;
-      at = this.#blanks(this.#value(this.#blanks(at + 1), depth));
+      at = this.blanks(this.#value(this.blanks(at + 1), depth));
       if (bytes[at] === COMMA) continue;
       this.#openNames = firstName;
       return bytes[at] === CLOSE_BRACE ? at + 1 : this.#end;
@@ -132,7 +149,7 @@ export class JsonScanner {
 
   /** Skips four bytes at a time, at most up to a quote, a backslash or a control character. */
   #plainText(start: number): number {
-    const view = this.#view;
+    const { view } = this;
     const last = this.#end - 4;
     let at = start;
     for (; at <= last; at += 4) {
@@ -178,12 +195,6 @@ export class JsonScanner {
     let at = start;
     while (DIGITS[this.#bytes[at] ?? 0] === 1) at += 1;
     return at === start ? this.#end : at;
-  }
-
-  #blanks(start: number): number {
-    let at = start;
-    while (this.#bytes[at] === SPACE || this.#bytes[at] === TAB) at += 1;
-    return at;
   }
 }
 

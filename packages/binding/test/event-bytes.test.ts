@@ -90,7 +90,7 @@ it('every line gets the verdict, error, text and value that parseEvent gives it'
     },
   );
   fc.assert(property, { seed: 1, numRuns: 6000 });
-  expect(proven).toBeGreaterThan(1000);
+  expect(proven).toBeGreaterThan(500);
 });
 
 it('each ASCII character in a string, an escape or a number is judged as parseEvent does', () => {

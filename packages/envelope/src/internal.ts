@@ -1,4 +1,4 @@
-export { TRACEPARENT } from './check-envelope.js';
+export { checkEnvelope, TRACEPARENT } from './check-envelope.js';
 export { canonicalJson } from './digest.js';
 export { describeLineError, ENVELOPE_ERROR_CODES } from './errors.js';
 export { checkUnwrapped, isSupportedVersion, isWireEvent, SUPPORTED_VERSIONS } from './event.js';

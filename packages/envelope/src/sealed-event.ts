@@ -18,9 +18,9 @@ export interface EncodedText {
   detach(): void;
 }
 
-/** An Event's context attributes. If it has `data`, that member exists, but it may be empty. */
+/** An Event's context attributes. A missing one may be `undefined`, and any `data` may be empty. */
 export interface Attributes extends AepEvent {
-  readonly data?: never;
+  readonly data?: Record<string, never>;
 }
 
 export class SealedEvent implements WireEvent {

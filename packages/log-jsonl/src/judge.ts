@@ -21,17 +21,8 @@ type Judge = (batch: Submission) => Admission[] | Error;
 
 /** Looks up what a group of batches refers to. Pass each of them to the result, in order. */
 export async function createJudge(index: LogIndex, group: readonly Submission[]): Promise<Judge> {
-  const all: Attributes[] = [];
-  const sessions = new Set<string>();
-  for (const { events } of group) {
-    for (const wire of events) {
-      const event = attributesOf(wire);
-      const { session } = event;
-      // Consecutive Events usually share a session, and comparing beats hashing.
-      if (session !== undefined && session !== all.at(-1)?.session) sessions.add(session);
-      all.push(event);
-    }
-  }
+  const all = listEvents(group);
+  const sessions = listSessions(all);
   const heads = await index.loadHeads(sessions);
   const resent = await findResent(index, all, heads);
 
@@ -51,6 +42,23 @@ export async function createJudge(index: LogIndex, group: readonly Submission[])
     if (taken.length > 0) return sessionTakenError(taken, events);
     return events.map((wire) => admit(attributesOf(wire), name));
   };
+}
+
+function listEvents(group: readonly Submission[]): Attributes[] {
+  const all: Attributes[] = [];
+  for (const { events } of group) for (const wire of events) all.push(attributesOf(wire));
+  return all;
+}
+
+function listSessions(events: readonly Attributes[]): Set<string> {
+  const sessions = new Set<string>();
+  let last: string | undefined;
+  for (const { session } of events) {
+    // Consecutive Events usually share a session, and comparing beats hashing.
+    if (session !== undefined && session !== last) sessions.add(session);
+    last = session;
+  }
+  return sessions;
 }
 
 /** Returns false if the map has the Event. One whose hash is taken gets the next free number. */
@@ -118,12 +126,7 @@ async function confirmRecent(
   index: LogIndex,
   events: readonly Attributes[],
 ): Promise<Set<Attributes>> {
-  const candidates: (Place & { readonly event: Attributes })[] = [];
-  for (const event of events) {
-    for (const place of index.recent.find(hashIdentity(event))) {
-      if (!place.part.isExpired) candidates.push({ ...place, event });
-    }
-  }
+  const candidates = findCandidates(index, events);
   const confirmed = new Set<Attributes>();
   if (candidates.length === 0) return confirmed;
   for await (const page of index.read(candidates)) {
@@ -132,6 +135,16 @@ async function confirmRecent(
     }
   }
   return confirmed;
+}
+
+function findCandidates({ recent }: LogIndex, events: readonly Attributes[]) {
+  const candidates: (Place & { readonly event: Attributes })[] = [];
+  for (const event of events) {
+    for (const { part, position, size } of recent.find(hashIdentity(event))) {
+      if (!part.isExpired) candidates.push({ part, position, size, event });
+    }
+  }
+  return candidates;
 }
 
 function isAbovePeak(event: Attributes, heads: ReadonlyMap<string, Head>): boolean {

@@ -23,9 +23,12 @@ export function hashIdentity({ source, id }: Attributes): number {
 }
 
 function hashText(text: string, seed: number): number {
-  let hash = seed;
-  for (let index = 0; index < text.length; index += 1) {
-    hash = Math.imul(hash ^ text.charCodeAt(index), 0x9e3779b1);
+  const { length } = text;
+  let hash = seed ^ length;
+  // Two characters at a time, since each step has to wait for the one before it.
+  for (let index = 0; index < length; index += 2) {
+    const next = index + 1 < length ? text.charCodeAt(index + 1) : 0;
+    hash = Math.imul(hash ^ text.charCodeAt(index) ^ (next << 15), 0x9e3779b1);
     hash ^= hash >>> 15;
   }
   return hash;

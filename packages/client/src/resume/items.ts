@@ -1,3 +1,5 @@
+import { defined } from '@aepkit/utils';
+import { attributesOf, SealedEvent } from '@aepkit/envelope/internal';
 import {
   type EventItem,
   type ExhaustedItem,
@@ -88,7 +90,13 @@ export type ResumeItem<Reason extends string = string> =
 export type SubscriptionStatus = Exclude<ResumeItem, ReceivedItem | Rejected>;
 
 export function eventItem(wire: WireEvent, verdict: Exclude<Verdict, 'duplicate'>): ReceivedItem {
-  const position = positionOf(wire.event);
+  const position = positionOf(attributesOf(wire));
+  // A copy would have to parse the Event.
+  if (SealedEvent.isIntact(wire)) {
+    const redelivered = verdict === 'redelivered' || undefined;
+    const members = defined({ replaces: verdict === 'replaces', position, redelivered });
+    return Object.assign(wire, { type: 'event' } as const, members);
+  }
   const replaces = verdict === 'replaces';
   const item: ReceivedItem =
     position === undefined

@@ -1,3 +1,4 @@
+import { attributesOf } from '@aepkit/envelope/internal';
 import {
   comparePositions,
   dedupeKey,
@@ -76,8 +77,9 @@ export class ProcessedPositions {
   }
 
   /** Saves an Event's position in the background. Throws if an earlier save failed. */
-  processed({ event }: WireEvent, { isRepeat = false }: { isRepeat?: boolean } = {}): void {
+  processed(wire: WireEvent, { isRepeat = false }: { isRepeat?: boolean } = {}): void {
     if (this.#failure !== undefined) throw this.#failure;
+    const event = attributesOf(wire);
     if (this.bookmark.cursor !== '' && event.session !== undefined && !isRepeat) {
       this.#mark(advance(this.bookmark, dedupeKey(event)));
     }

@@ -2,7 +2,7 @@ import type { Identity, Role } from '@aepkit/binding';
 import { assertOptions } from '@aepkit/binding/internal';
 import type { EndpointHello, ErrorFrame, WebSocketConstructor } from '@aepkit/binding-ws/client';
 import { SOCKET_LIMITS } from '@aepkit/binding-ws/internal/client';
-import type { JsonObject, WireEvent } from '@aepkit/envelope';
+import { type EventItem, type JsonObject, type WireEvent } from '@aepkit/envelope';
 import { SUPPORTED_VERSIONS } from '@aepkit/envelope/internal';
 import {
   backgroundTimers,
@@ -129,6 +129,8 @@ export interface SocketClientOptions
   readonly unref?: boolean | undefined;
   /** @defaultValue `ws` where it can be loaded, otherwise the runtime's own WebSocket */
   readonly webSocket?: WebSocketConstructor | undefined;
+  /** @internal Lets a server that only passes Events on leave them in their bytes. */
+  readonly proveMessage?: ((bytes: Uint8Array) => EventItem | undefined) | undefined;
 }
 
 const OPTIONS: OptionNames<SocketClientOptions> = {
@@ -143,6 +145,7 @@ const OPTIONS: OptionNames<SocketClientOptions> = {
   retryRejected: true,
   unref: true,
   webSocket: true,
+  proveMessage: false,
   token: true,
   headers: true,
   signal: true,

@@ -28,7 +28,7 @@ export function createSecretFilter(options: SecretFilterOptions): SecretFilter {
       const listed = hasListedSecrets() ? 'listed' : undefined;
       const treatmentOf = (wire: WireEvent): Treatment | undefined => {
         const attributes = attributesOf(wire);
-        if (!('data' in attributes)) return undefined;
+        if (attributes.data === undefined) return undefined;
         return removesKnownSecrets(attributes.type, from) ? 'known' : listed;
       };
       if (events.every((wire) => treatmentOf(wire) === undefined)) return undefined;

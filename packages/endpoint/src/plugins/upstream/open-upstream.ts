@@ -1,3 +1,4 @@
+import { proveMessage } from '@aepkit/binding/internal/node';
 import { connect, type Subscription } from '@aepkit/client';
 import {
   ClientError,
@@ -107,6 +108,7 @@ export function openUpstream(
       ...clientOptions,
       role: 'consumer',
       identity: { agent: 'aepkit', instance: id },
+      proveMessage,
     });
     return { subscription: client.subscribe(subscribeOptions), close: () => client.close() };
   }
