@@ -97,6 +97,12 @@ function sliceId(text: StoredText, id: string): string | undefined {
 
 /** Parses `event` lazily, since a consumer without a filter only needs the text and the head. */
 class ReplayedEvent implements StoredWireEvent {
+  /** Each item gets it as an own property, because a copy would lose a getter of the class. */
+  static readonly #eventProperty = {
+    ...Object.getOwnPropertyDescriptor(this.prototype, 'event'),
+    enumerable: true,
+  };
+
   readonly json: string;
   readonly head: EventHead;
   readonly #storedJson: string;
@@ -106,6 +112,7 @@ class ReplayedEvent implements StoredWireEvent {
     this.json = json;
     this.#storedJson = json;
     this.head = head;
+    Object.defineProperty(this, 'event', ReplayedEvent.#eventProperty);
   }
 
   isStored(): boolean {

@@ -6,6 +6,12 @@ import type { LogOffset } from '../event-log.js';
 
 /** A stored Event. It's parsed lazily, because a consumer without a filter only needs `json`. */
 export class LogEvent implements StoredWireEvent {
+  /** Each item gets it as an own property, because a copy would lose a getter of the class. */
+  static readonly #eventProperty = {
+    ...Object.getOwnPropertyDescriptor(this.prototype, 'event'),
+    enumerable: true,
+  };
+
   readonly json: string;
   readonly offset: LogOffset;
   readonly head?: EventHead;
@@ -17,6 +23,7 @@ export class LogEvent implements StoredWireEvent {
     this.#storedJson = json;
     this.offset = offset;
     if (head !== undefined) this.head = head;
+    Object.defineProperty(this, 'event', LogEvent.#eventProperty);
   }
 
   isStored(): boolean {
