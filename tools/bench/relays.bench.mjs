@@ -5,11 +5,10 @@
 import { args, openBench, size } from '@aepkit/bench-kit';
 
 import { createOutputs } from './lib/events.mjs';
-import { openSender } from './lib/http-load.mjs';
-import { readTreeCpu } from './lib/program.mjs';
+import { post } from './lib/http-load.mjs';
 import { startServers } from './lib/relays.mjs';
+import { measure } from './lib/turns.mjs';
 
-const ROUNDS = size(10, 1);
 const SENDERS = size(16, 2);
 const REPLAYED = size(3000, 20);
 const SINGLE = { perBatch: 1 };
@@ -26,18 +25,6 @@ async function createSession(server) {
   await server.create?.(session);
   return session;
 }
-
-/** A server closes a connection that idles during the others' turns, so each turn opens its own. */
-async function post(server, session, shape, requests, onSent) {
-  const { send, close } = await openSender(server, session, shape);
-  for (let sent = 0; sent < requests; sent += 1) {
-    await send();
-    await onSent?.();
-  }
-  close();
-}
-
-// A job takes a server, and returns a round: a function that resolves to its number of Events.
 
 const receive = (shape, requests) => async (server) => {
   const all = await many(SENDERS, () => createSession(server));
@@ -85,7 +72,6 @@ const replay = (shape, times) => async (server) => {
   };
 };
 
-/** V8 keeps compiling a server for about 20,000 requests, which `warmUp` rounds must exceed. */
 const TASKS = {
   'Receive single Events': {
     job: receive(SINGLE, 400),
@@ -120,34 +106,12 @@ const TASKS = {
   },
 };
 
-/**
- * Returns each server's processor time per Event, in microseconds. It includes the garbage that a
- * server collects while the others take their turns.
- */
-async function measure(servers, { job, warmUp = 5 }) {
-  const sides = [];
-  for (const server of servers) sides.push({ server, events: 0, run: await job(server) });
-  for (let round = 0; round < size(warmUp, 0); round += 1) for (const { run } of sides) await run();
-
-  for (const side of sides) side.before = readTreeCpu(side.server.pid);
-  for (let round = 0; round < ROUNDS; round += 1) {
-    for (const side of round % 2 === 0 ? sides : sides.toReversed()) {
-      side.events += await side.run();
-    }
-  }
-  return sides.map(({ server, before, events }) => [
-    server.name,
-    (1e6 * (readTreeCpu(server.pid) - before)) / events,
-  ]);
-}
-
 const bench = openBench('relays');
 for (const [title, task] of process.platform === 'linux' ? Object.entries(TASKS) : []) {
   if (!args.every((word) => title.includes(word))) continue;
   const servers = await startServers(task.peers);
-  const [[, ours], ...others] = await measure(servers, task);
+  const { aepkit: ours, ...peers } = await measure(servers, task);
   for (const server of servers) await server.stop();
-  const peers = Object.fromEntries(others);
   bench.compare(title, { unit: 'µs of CPU', ours, peers, targets: task.targets });
 }
 bench.done();

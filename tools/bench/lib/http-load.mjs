@@ -43,7 +43,7 @@ function prepare({ toPost = toAepPost }, session, { perBatch, createText }) {
  * @param server has a `port`, and `toPost(session, lines)` unless it speaks AEP
  * @param shape `perBatch` Events go into each request. With `createText`, each has a tool's output.
  */
-export async function openSender(server, session, shape) {
+async function openSender(server, session, shape) {
   // It cycles through as many different Events, whatever the size of a request. Repeated ids would
   // measure the detection of duplicates, and new bodies the generator.
   const requests = Array.from({ length: Math.ceil(DIFFERENT_EVENTS / shape.perBatch) }, () =>
@@ -75,6 +75,16 @@ export async function openSender(server, session, shape) {
     },
     close: () => socket.destroy(),
   };
+}
+
+/** A server closes a connection that idles during the others' turns, so each turn opens its own. */
+export async function post(server, session, shape, requests, onSent) {
+  const { send, close } = await openSender(server, session, shape);
+  for (let sent = 0; sent < requests; sent += 1) {
+    await send();
+    await onSent?.();
+  }
+  close();
 }
 
 /**
