@@ -240,8 +240,10 @@ if (missing.length > 0) {
   process.exit(2);
 }
 
-const isContinued = options.docs && words.length > 0 && existsSync(resultsFile);
-const results = isContinued ? readResults() : createResults();
+// Only an unfinished run is continued. A finished one would lend its date to the new results, and
+// put its own back on the page.
+const saved = options.docs && words.length > 0 && existsSync(resultsFile) && readResults();
+const results = saved && saved.failed.length > 0 ? saved : createResults();
 await runAll(wanted, results);
 printTable(results.rows);
 printSummary(results.rows);
