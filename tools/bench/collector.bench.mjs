@@ -1,112 +1,134 @@
 // The collector on files: storing Events, beside bare Node and the OpenTelemetry Collector, and
 // finding a few of them, beside bare Node and `grep | jq`. It needs Linux.
 //
-//   OTELCOL=/path/to/otelcol node collector.bench.mjs
+//   OTELCOL=/path/to/otelcol node collector.bench.mjs [words of a job, such as text]
 import { readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 
-import { median, openBench, size } from '@aepkit/bench-kit';
+import { args, median, openBench, size } from '@aepkit/bench-kit';
 import { openFileLog } from '@aepkit/log-jsonl';
 
 import { hasJq, hasOtelcol, startBareNode, startOtelcol } from './lib/collectors.mjs';
 import { createOutputs, eventText, ID_PREFIX } from './lib/events.mjs';
-import { load } from './lib/http-load.mjs';
+import { post } from './lib/http-load.mjs';
 import { AEP, createHome, runTimed, startProgram } from './lib/program.mjs';
+import { openStream } from './lib/relays.mjs';
+import { measure } from './lib/turns.mjs';
 
 const BARE = 'bare Node';
 const GREP = 'grep and jq';
-const FLAGGED = 'aepkit, with the flag';
-const ROUND_MS = size(500, 20);
-const WARM_UP_ROUNDS = size(8, 0);
-const ROUNDS = size(8, 1);
+const OTELCOL = 'otelcol JSON';
+const WATCHED = 'aepkit with a consumer';
+const SENDERS = size(16, 2);
+const ROUNDS = 20;
+const CONSUMER_TIMEOUT_MS = 30_000;
 const SEARCH_ROUNDS = size(3, 1);
 const STORE_MB = size(300, 1);
 const EVENTS_PER_FAILURE = 1000;
 /** No side's encoding gets an Event below this. */
 const MIN_STORED_BYTES = 500;
 
-/** A goal is the most that we may use, as a multiple of what bare Node does. */
+/**
+ * Each sender posts `requests` in a round. A goal is the most processor time that we may use, as a
+ * multiple of otelcol's on JSON.
+ */
 const LOADS = [
-  { task: 'Store single Events', perBatch: 1 },
-  { task: 'Store batches of 100', perBatch: 100 },
-  {
-    task: 'Store batches with text',
-    perBatch: 20,
-    createText: createOutputs(),
-    goal: 3.6,
-    memoryGoal: 3.8,
-  },
+  { task: 'Batches with text', perBatch: 20, requests: 20, hasText: true, goal: 0.5 },
+  { task: 'Batches of 100', perBatch: 100, requests: 20, goal: 0.5 },
+  { task: 'Batches of 100, short sessions', perBatch: 100, perSession: 5, requests: 20, goal: 0.7 },
+  { task: 'Single Events', perBatch: 1, requests: 200, goal: 1.5 },
 ];
-/** A scan only parses the lines with `text`, whose quote rules out nearly all tool output. */
+const MEMORY_GOAL_MB = 150;
+/**
+ * A scan only parses the lines with `text`, whose quote rules out nearly all tool output. These
+ * goals are multiples of bare Node.
+ */
 const SEARCHES = [
   { attribute: 'type', value: 'tool.failed', text: 'failed"', goal: 0.5 },
   { attribute: 'severity', value: 'error', text: 'error"', goal: 1 },
 ];
 
-const startCollector = (folder, variables) =>
-  startProgram('collector', {
-    AEP_STORE: folder,
-    // The programs that it's compared with don't wait for the disk either.
-    AEP_SYNCHRONOUS: 'normal',
-    AEP_LOCAL_READ: 'full',
-    ...variables,
-  });
+const startCollector = (folder) =>
+  startProgram('collector', { AEP_STORE: folder, AEP_LOCAL_READ: 'full' });
 const SERVERS = {
   aepkit: startCollector,
-  [FLAGGED]: (folder) => startCollector(folder, { NODE_OPTIONS: '--max-semi-space-size=16' }),
-  [BARE]: startBareNode,
   ...(hasOtelcol && {
-    'otelcol, JSON': (folder) => startOtelcol(folder, 'json'),
-    'otelcol, protobuf': (folder) => startOtelcol(folder, 'protobuf'),
+    [OTELCOL]: (folder) => startOtelcol(folder, 'json'),
+    'otelcol protobuf': (folder) => startOtelcol(folder, 'protobuf'),
   }),
+  [BARE]: startBareNode,
 };
 
-const toTargets = (goal) => goal && { [BARE]: Number((1 / goal).toPrecision(3)) };
+async function startWatchedCollector(folder) {
+  const collector = await startCollector(folder);
+  return { ...collector, consumer: await openStream(collector.port, '/stream?capture=full') };
+}
+
+const isWanted = (task) => args.every((word) => task.includes(word));
+const describeMultiple = (ours, theirs, name) => `${(ours / theirs).toFixed(1)}× ${name}`;
 const sumBytes = (folder) =>
   readdirSync(folder).reduce((sum, name) => sum + statSync(join(folder, name)).size, 0);
 const readPeakMb = ({ pid }) =>
   (1024 * /VmHWM:\s+(\d+)/.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))[1]) / 1e6;
 
-async function compareStoring({ task, goal, memoryGoal, ...shape }) {
-  const sides = [];
-  for (const [name, start] of Object.entries(SERVERS)) {
-    if (name === FLAGGED && memoryGoal === undefined) continue;
-    const folder = createHome();
-    sides.push({ name, folder, server: await start(folder), events: 0 });
-  }
-  async function takeTurns(rounds) {
-    for (let round = 0; round < rounds; round += 1) {
-      for (const [index, side] of sides.entries()) {
-        const { events } = await load(side.server, { ...shape, prefix: `s${index}` }, ROUND_MS);
-        side.events += events;
-      }
-    }
-    return Promise.all(
-      sides.map(async ({ server, events }) => ({ events, ...(await server.used()) })),
-    );
-  }
-  const before = await takeTurns(WARM_UP_ROUNDS);
-  const after = await takeTurns(ROUNDS);
+async function expectEvents(consumer, count) {
+  const timer = setTimeout(consumer.close, CONSUMER_TIMEOUT_MS);
+  await consumer.until(count);
+  clearTimeout(timer);
+  if (consumer.count() > count) throw new Error(`a consumer got ${consumer.count()} of ${count}`);
+}
 
-  const times = {};
+/** Returns a job that sends the same Events to every server, and counts them in its `events`. */
+function store({ requests, hasText, ...shape }) {
+  const outputs = hasText && Array.from({ length: size(1600, 10) }, createOutputs());
+  let sessions = 0;
+  return (server) => {
+    const names = Array.from({ length: SENDERS }, () => `s${100 + sessions++}`);
+    const events = SENDERS * size(requests, 2) * shape.perBatch;
+    let used = 0;
+    const own = {
+      ...shape,
+      createText: outputs ? () => outputs[used++ % outputs.length] : undefined,
+    };
+    return async () => {
+      await Promise.all(names.map((name) => post(server, name, own, size(requests, 2))));
+      server.events += events;
+      if (server.consumer) await expectEvents(server.consumer, server.events);
+      return events;
+    };
+  };
+}
+
+async function compareStoring({ task, goal, ...load }) {
+  const starts = { ...SERVERS, ...(load.hasText && { [WATCHED]: startWatchedCollector }) };
+  const servers = [];
+  for (const [name, start] of Object.entries(starts)) {
+    const folder = createHome();
+    servers.push({ name, folder, events: 0, ...(await start(folder)) });
+  }
+  const times = await measure(servers, { job: store(load), warmUp: 8, rounds: ROUNDS });
+
   const memory = {};
-  for (const [index, { name, folder, server, events }] of sides.entries()) {
-    times[name] = (1e6 * (after[index].cpu - before[index].cpu)) / (events - before[index].events);
-    memory[name] = readPeakMb(server);
+  for (const { name, folder, events, consumer, ...server } of servers) {
+    if (name !== WATCHED) memory[name] = readPeakMb(server);
+    consumer?.close();
     await server.stop();
     if (sumBytes(folder) < events * MIN_STORED_BYTES) throw new Error(`${name} has lost Events`);
     rmSync(folder, { recursive: true });
   }
-  const { aepkit: ours, [FLAGGED]: flagged, ...peers } = times;
-  bench.compare(task, { unit: 'µs of CPU', ours, peers, targets: toTargets(goal) });
-  if (memoryGoal === undefined) return;
-  for (const { name } of sides) {
-    bench.row(`Peak memory: ${name}`, Math.round(memory[name]), { unit: 'MB' });
-  }
-  bench.row(`aepkit's memory against ${BARE}`, memory.aepkit / memory[BARE], {
-    atMost: memoryGoal,
+  const { aepkit: ours, [WATCHED]: watched, ...peers } = times;
+  bench.cost(task, { unit: 'µs', ours, peers, goals: { [OTELCOL]: goal } });
+  if (!load.hasText) return;
+
+  const note = describeMultiple(watched, ours, 'without');
+  bench.cost('The same, with a live consumer', { unit: 'µs', ours: watched, note });
+  const { aepkit: peak, ...peaks } = memory;
+  bench.cost('Peak memory with text', {
+    unit: 'MB',
+    ours: peak,
+    peers: peaks,
+    atMost: MEMORY_GOAL_MB,
   });
-  bench.row("aepkit's time with the flag against without", flagged / ours);
 }
 
 /** Stores sessions with one failure each, and returns how many. A fifth of the Events have text. */
@@ -171,13 +193,10 @@ async function compareSearching() {
       ...(hasJq && { [GREP]: () => runTimed(['sh', '-c', grep, folder], collector.env) }),
     };
     const { server, command, ...peers } = await timeSearches(searches, failures);
-    const [task, unit] = [`Search by ${attribute}`, 'ms of CPU'];
-    bench.compare(task, { unit, ours: server, peers, targets: toTargets(goal) });
-    bench.compare(`${task}, with aep tail`, {
-      unit,
-      ours: command,
-      peers: hasJq ? { [GREP]: peers[GREP] } : {},
-    });
+    const [task, unit] = [`Search by ${attribute}`, 'ms'];
+    bench.cost(task, { unit, ours: server, peers, goals: { [BARE]: goal } });
+    const note = hasJq ? describeMultiple(command, peers[GREP], 'grep') : undefined;
+    bench.cost(`${task}, with aep tail`, { unit, ours: command, note });
   }
   await Promise.all([collector.stop(), bare.stop()]);
 }
@@ -185,7 +204,7 @@ async function compareSearching() {
 const bench = openBench('collector');
 if (process.platform === 'linux') {
   if (!hasOtelcol) bench.say("OTELCOL isn't set, so the OpenTelemetry Collector is left out");
-  for (const each of LOADS) await compareStoring(each);
-  await compareSearching();
+  for (const load of LOADS) if (isWanted(load.task)) await compareStoring(load);
+  if (isWanted('Search')) await compareSearching();
 }
 bench.done();

@@ -61,11 +61,26 @@ export function openBench(name) {
     }
   }
 
+  /**
+   * Records what a task costs us in `unit`, and that cost as a multiple of each of `peers`. `goals`
+   * maps some of their names to the highest multiple that we accept.
+   */
+  function cost(task, { unit, ours, peers = {}, goals, ...details }) {
+    row(task, ours, { unit, ...details });
+    for (const [peer, theirs] of Object.entries(peers)) {
+      row(`${task}, against ${peer}`, ours / theirs, {
+        atMost: goals?.[peer],
+        note: formatValue({ value: theirs, unit }),
+        against: { task, peer, theirs },
+      });
+    }
+  }
+
   function done() {
     if (json) console.log(JSON.stringify({ bench: name, node: process.version, smoke, rows }));
   }
 
-  return { say, row, compare, done };
+  return { say, row, compare, cost, done };
 }
 
 /** Above 1 if we're faster. A unit that ends in `/s` is a rate, and any other is a time. */

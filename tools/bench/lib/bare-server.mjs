@@ -31,7 +31,7 @@ function receive(body, response) {
   if (!isWriting) void commit();
 }
 
-/** Like the collector, it writes in groups, and answers before the next flush. */
+/** It writes in groups like the collector, but answers without waiting for a flush. */
 async function commit() {
   isWriting = true;
   file ??= await open(join(folder, 'events.jsonl'), 'a');

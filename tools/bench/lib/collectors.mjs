@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { CONTENT_TYPES, encodeLogs, toLogRecord } from '@aepkit/monitor-plugins/otlp';
 import { reservePort } from '@aepkit/testkit';
 
-import { createHome, onExit, readCpu, readTreeCpu } from './program.mjs';
+import { createHome, onExit, readCpu } from './program.mjs';
 
 export const hasOtelcol = Boolean(process.env.OTELCOL);
 export const hasJq = spawnSync('jq', ['--version']).status === 0;
@@ -56,7 +56,6 @@ export async function startOtelcol(folder, encoding) {
   return {
     ...program,
     port,
-    used: () => ({ cpu: readTreeCpu(child.pid) }),
     toPost(_session, lines) {
       const records = lines.map((line) => toLogRecord(JSON.parse(line), { maxCapture: 'full' }));
       return {

@@ -9,8 +9,8 @@ const CONNECTIONS = 16;
 const DIFFERENT_EVENTS = 100;
 /** Positions have a fixed length, so that a prepared request can get new ones in place. */
 const FIRST = 100_000_000;
-/** An Event's id, its `seq` and its call's id all contain its position. */
-const PLACES_PER_EVENT = 3;
+/** In the name of a short session, this is replaced with the position of its request. */
+const REQUEST = 700_000_007;
 
 /** The next position of each session, which outlasts a sender. */
 const positions = new Map();
@@ -21,19 +21,19 @@ const toAepPost = (_session, lines) => ({
   body: lines.join('\n'),
 });
 
-function prepare({ toPost = toAepPost }, session, { perBatch, createText }) {
-  const lines = Array.from({ length: perBatch }, () =>
-    eventText(FIRST, {
-      session,
+function prepare({ toPost = toAepPost }, session, { perBatch, perSession, createText }) {
+  const lines = Array.from({ length: perBatch }, (_, line) =>
+    eventText(perSession ? line % perSession : FIRST, {
+      session: perSession ? `${session}-${REQUEST}-${Math.floor(line / perSession)}` : session,
       id: `${ID_PREFIX}0000000${FIRST}`,
-      result: createText?.().replaceAll(FIRST, '').replaceAll(ID_PREFIX, ''),
+      result: createText?.().replaceAll(new RegExp(`${FIRST}|${REQUEST}|${ID_PREFIX}`, 'g'), ''),
     }),
   );
   const { path, type, body } = toPost(session, lines);
   const head = `POST ${path} HTTP/1.1\r\nhost: 127.0.0.1\r\ncontent-type: ${type}\r\naep-version: 0.1\r\ncontent-length: ${Buffer.byteLength(body)}\r\n\r\n`;
   const bytes = Buffer.concat([Buffer.from(head), Buffer.from(body)]);
-  const places = Array.from(bytes.latin1Slice().matchAll(FIRST), ({ index }) => index);
-  return { bytes, places };
+  const find = (mark) => Array.from(bytes.latin1Slice().matchAll(mark), ({ index }) => index);
+  return { bytes, places: find(FIRST), names: find(REQUEST) };
 }
 
 /**
@@ -42,6 +42,7 @@ function prepare({ toPost = toAepPost }, session, { perBatch, createText }) {
  *
  * @param server has a `port`, and `toPost(session, lines)` unless it speaks AEP
  * @param shape `perBatch` Events go into each request. With `createText`, each has a tool's output.
+ * With `perSession`, a new session starts after that many.
  */
 async function openSender(server, session, shape) {
   // It cycles through as many different Events, whatever the size of a request. Repeated ids would
@@ -63,12 +64,14 @@ async function openSender(server, session, shape) {
   let sent = 0;
   return {
     send() {
-      const { bytes, places } = requests[sent++ % requests.length];
+      const { bytes, places, names } = requests[sent++ % requests.length];
       const position = positions.get(session) ?? FIRST;
       positions.set(session, position + shape.perBatch);
+      const placesPerEvent = places.length / shape.perBatch;
       for (const [index, place] of places.entries()) {
-        bytes.latin1Write(String(position + Math.floor(index / PLACES_PER_EVENT)), place);
+        bytes.latin1Write(String(position + Math.floor(index / placesPerEvent)), place);
       }
+      for (const place of names) bytes.latin1Write(String(position), place);
       response = Promise.withResolvers();
       socket.write(bytes);
       return response.promise;

@@ -46,6 +46,7 @@ function countEvents(source, eventName, close) {
   });
   return {
     close,
+    count: () => count,
     until(wanted) {
       waiting = { count: wanted, ...Promise.withResolvers() };
       check();
@@ -54,7 +55,7 @@ function countEvents(source, eventName, close) {
   };
 }
 
-async function openStream(port, path) {
+export async function openStream(port, path) {
   const headers = { accept: 'text/event-stream', connection: 'keep-alive' };
   const request = get({ host: HOST, port, path, agent: false, headers });
   const [response] = await once(request, 'response');

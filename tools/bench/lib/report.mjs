@@ -4,7 +4,7 @@ import { formatValue, relativeSpeed } from '@aepkit/bench-kit';
 import { pickJobs } from './jobs.mjs';
 
 /** A generated block names its kind and its benchmarks: `<!-- comparisons: relays durable -->`. */
-const BLOCK = /(<!-- (jobs|comparisons|figures|machine):(.*?) -->)[^]*?(<!-- end -->)/g;
+const BLOCK = /(<!-- (jobs|comparisons|costs|figures|machine):(.*?) -->)[^]*?(<!-- end -->)/g;
 
 /** A table's row: the task, our result and its unit, the peer, and its result. */
 const COMPARISON = /^\| ([^|]+?) +\| ([\d,.]+) ([^|]+?) +\| ([^|]+?) +\| ([\d,.]+) +\|/gm;
@@ -64,6 +64,7 @@ export function renderPage(page, results) {
       machine: () => describeRun(results),
       jobs: () => renderJobs(pickJobs(results.rows)),
       comparisons: () => renderComparisons(rows.filter(isComparison)),
+      costs: () => renderCosts(rows),
       figures: () => renderFigures(rows.filter((row) => !isComparison(row))),
     };
     const note = results.isPartial && kind !== 'jobs' ? [describeRun(results)] : [];
@@ -101,6 +102,30 @@ function renderComparisons(rows) {
     describeSpeed(value),
   ]);
   return renderTable(['Task', 'aepkit', 'Compared with', 'Its result', 'aepkit is'], body);
+}
+
+/** A row for each task, and a column for each peer. */
+function renderCosts(rows) {
+  const { tasks = [], multiples = [] } = Object.groupBy(rows, ({ against }) =>
+    against ? 'multiples' : 'tasks',
+  );
+  const peers = [...new Set(multiples.map(({ against }) => against.peer))];
+  const body = tasks.map((task) => {
+    const own = multiples.filter(({ against }) => against.task === task.row);
+    const cells = peers.map((peer) => {
+      const row = own.find(({ against }) => against.peer === peer);
+      return row ? `${round(row.against.theirs, 3)} (${round(row.value, 2)}×)` : '';
+    });
+    const ours = `${round(task.value, 3)} ${task.unit}${task.note ? ` (${task.note})` : ''}`;
+    const goals = [task, ...own].filter(({ atMost }) => atMost !== undefined).map(describeGoal);
+    return [task.row, ours, ...cells, goals.join('; ')];
+  });
+  return renderTable(['Job', 'aepkit', ...peers, 'Goal'], body);
+}
+
+function describeGoal({ atMost, unit, against, met }) {
+  const limit = against ? `${atMost}× ${against.peer}` : `${atMost} ${unit}`;
+  return `${limit}: ${met ? 'met' : 'missed'}`;
 }
 
 function renderFigures(rows) {

@@ -37,6 +37,23 @@ it('partial results date their own blocks, and keep the others', () => {
   expect(page).toContain(others);
 });
 
+it('costs get a row for each task, with a column for each peer and the goals', () => {
+  const against = (task, peer, theirs) => ({ against: { task, peer, theirs } });
+  const rows = [
+    { row: 'Store', value: 10, unit: 'µs' },
+    { value: 0.25, atMost: 0.5, met: true, ...against('Store', 'a', 40) },
+    { row: 'Memory', value: 200, unit: 'MB', note: 'at its peak', atMost: 150, met: false },
+    { value: 4, ...against('Memory', 'b', 50) },
+  ].map((row) => ({ ...row, bench: 'store' }));
+
+  expect(renderPage('<!-- costs: store --><!-- end -->', { rows }).match(/^\|.*/gm)).toEqual([
+    '| Job | aepkit | a | b | Goal |',
+    '| - | - | - | - | - |',
+    '| Store | 10 µs | 40 (0.25×) |  | 0.5× a: met |',
+    '| Memory | 200 MB (at its peak) |  | 50 (4×) | 150 MB: missed |',
+  ]);
+});
+
 it('published comparisons can be read back', () => {
   const row = toRow({ unit: 'µs of CPU', ours: 1680, theirs: 22.5 });
 
