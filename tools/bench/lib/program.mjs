@@ -25,7 +25,11 @@ process.once('exit', () => {
 });
 
 /** Calls a function when this process ends, before those that were added earlier. */
-export const onExit = (cleanup) => cleanups.push(cleanup);
+export function onExit(cleanup) {
+  // Without a listener, the signal would end this process and leave its servers running.
+  if (cleanups.length === 0) process.once('SIGTERM', () => process.exit(143));
+  cleanups.push(cleanup);
+}
 
 /** Returns a new folder, which is removed when this process ends. */
 export function createHome() {
