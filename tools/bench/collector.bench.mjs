@@ -20,7 +20,6 @@ const GREP = 'grep and jq';
 const OTELCOL = 'otelcol JSON';
 const WATCHED = 'aepkit with a consumer';
 const SENDERS = size(16, 2);
-const ROUNDS = 20;
 const CONSUMER_TIMEOUT_MS = 30_000;
 const SEARCH_ROUNDS = size(3, 1);
 const STORE_MB = size(300, 1);
@@ -106,7 +105,7 @@ async function compareStoring({ task, goal, ...load }) {
     const folder = createHome();
     servers.push({ name, folder, events: 0, ...(await start(folder)) });
   }
-  const times = await measure(servers, { job: store(load), warmUp: 8, rounds: ROUNDS });
+  const times = await measure(servers, { job: store(load), warmUp: 7 });
 
   const memory = {};
   for (const { name, folder, events, consumer, ...server } of servers) {
