@@ -1,4 +1,3 @@
-import { attributesOf } from '@aepkit/envelope/internal';
 import {
   comparePositions,
   type Position,
@@ -6,6 +5,7 @@ import {
   type SeqPosition,
   type WireEvent,
 } from '@aepkit/envelope';
+import { attributesOf } from '@aepkit/envelope/internal';
 
 import type { Contents } from './contents.js';
 import type { Admission } from './contracts.js';
@@ -69,7 +69,6 @@ function admitNumbered(
     position,
     offset: contents.offset + 1,
     copy: contents.options.copy,
-    compact: contents.options.compact,
     type: contents.types.intern(type),
   });
   if (isPassive && !hasRoomFor(contents, event, buffer)) return 'unbuffered';

@@ -58,15 +58,12 @@ export interface ReplayBufferOptions {
    * @defaultValue true
    */
   readonly copy?: boolean | undefined;
-  /** @internal If this and `copy` are false, text beyond Latin-1 stays a string, twice as large. */
-  readonly compact?: boolean | undefined;
 }
 
 const OPTIONS: OptionNames<ReplayBufferOptions> = {
   copy: true,
   maxEvictedSessions: true,
   ...DEFAULT_LIMITS,
-  compact: false,
 };
 
 export type ResolvedOptions = Resolved<ReplayBufferOptions>;
@@ -80,6 +77,5 @@ export function resolveOptions(options: ReplayBufferOptions): ResolvedOptions {
     ...resolveLimits(options, DEFAULT_LIMITS),
     maxEvictedSessions: checkLimit('maxEvictedSessions', maxEvictedSessions, 0),
     copy: options.copy ?? true,
-    compact: options.compact ?? true,
   };
 }

@@ -27,7 +27,6 @@ export interface StoreOptions {
    * Whether to copy the text. Without a copy, a line of a batch keeps the whole batch in memory.
    */
   readonly copy: boolean;
-  readonly compact?: boolean;
   /** The Event's type. Without it, every replay has to parse the Event. */
   readonly type?: string | undefined;
   /** Memory that the Event takes besides its text, its id and the usual overhead. */

@@ -26,15 +26,13 @@ export function detachString(text: string): string {
 
 /**
  * Returns a JSON text in its stored form, with its size. Pass `copy: false` if it shares no memory
- * with another string, and `compact: false` as well if time matters more than memory.
+ * with another string.
  */
 export function storeText(
   json: string,
-  { copy, compact = true }: { readonly copy: boolean; readonly compact?: boolean },
+  { copy }: { readonly copy: boolean },
 ): { readonly text: StoredText; readonly bytes: number } {
-  const isWide = WIDE.test(json);
-  if (isWide && !copy && !compact) return { text: json, bytes: 2 * json.length };
-  if (isWide && json.isWellFormed()) {
+  if (WIDE.test(json) && json.isWellFormed()) {
     const text = encoder.encode(json);
     return { text, bytes: text.length + ARRAY_OVERHEAD_BYTES };
   }

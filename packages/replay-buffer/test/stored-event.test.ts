@@ -30,19 +30,6 @@ describe('a stored Event', () => {
     expect(stored.bytes).toBeGreaterThanOrEqual(came.json.length + EVENT_OVERHEAD_BYTES);
   });
 
-  it("StoredEvent counts two bytes per character for wide text that it doesn't compact", () => {
-    const came = wire({ id: '✓', seq: 3 });
-    const stored = new StoredEvent(came, {
-      owner,
-      position,
-      offset: 1,
-      copy: false,
-      compact: false,
-    });
-    expect(stored.bytes).toBe(2 * came.json.length + EVENT_OVERHEAD_BYTES);
-    expect(stored.wire().json).toBe(came.json);
-  });
-
   it('StoredEvent drops its text when it is evicted', () => {
     const stored = new StoredEvent(wire({ seq: 3 }), { owner, position, offset: 1, copy: true });
     expect([stored.isStored, stored.wire().event.seq]).toEqual([true, 3]);
