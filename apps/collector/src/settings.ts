@@ -39,6 +39,7 @@ export const settings = {
   buffer: bufferSettings.buffer,
   'buffer-bytes': integer({
     ...BUFFER_BYTES,
+    help: 'Memory for buffered Events. In a folder, how much counts as its latest Events.',
     defaultText: '16 MiB for a folder, otherwise up to 256 MiB',
   }),
 };

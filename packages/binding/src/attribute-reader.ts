@@ -27,7 +27,7 @@ interface Member {
 }
 
 /**
- * Reads the members of the Events in a buffer of valid UTF-8, without checking AEP's rules. Like its
+ * Reads the members of Events from valid UTF-8, without checking AEP's rules. Like its
  * scanner, it only handles the easy case: strings without escapes, small counts and booleans.
  */
 export class AttributeReader {
@@ -165,7 +165,7 @@ function toBoolean(bytes: Buffer, start: number): boolean | undefined {
   return hasText(bytes, start, 'false') ? false : undefined;
 }
 
-/** In the order of `CORE_ATTRIBUTES`. One shape for all Events keeps the code that reads them fast. */
+/** In the order of `CORE_ATTRIBUTES`. One shape for all Events keeps their readers fast. */
 function toObject(values: readonly unknown[]): object {
   return {
     aep: values[0],

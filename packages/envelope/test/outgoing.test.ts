@@ -6,11 +6,6 @@ import { toWireEvent, toWireEvents } from '../src/internal.js';
 /** As another program would write it, and `JSON.stringify` wouldn't. */
 const LINE = String.raw`{"aep": "0.1", "id": "e1", "type": "x.shop.order.placed", "time": "2027-01-02T09:00:00Z", "source": "app:shop", "agent": "shop", "session": "s1", "seq": 0, "big": 9007199254740993, "data": {"name": "Zo\u00eb", "numbers": [1.0, -0, 1e999, 9007199254740993], "empty": {}, "__proto__": {}}}`;
 
-function changed() {
-  const item = parseEvent(LINE);
-  return { ...item, event: { ...item.event, data: {} } };
-}
-
 it('an unchanged item keeps its text, also as a copy in another order', () => {
   const { event, json } = structuredClone(parseEvent(LINE));
   const { id, ...others } = event;

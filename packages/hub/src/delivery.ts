@@ -1,6 +1,6 @@
 // Consumers share these objects, so that each Event and batch is encoded only once.
-import { byteLengthOf, joinParts } from '@aepkit/binding/internal/node';
 import type { Delivery, DeliveryBatch, Encoder } from '@aepkit/binding';
+import { byteLengthOf, joinParts } from '@aepkit/binding/internal/node';
 import {
   comparePositions,
   isCommand,

@@ -1,6 +1,6 @@
-import { attributesOf } from '@aepkit/envelope/internal';
 import type { Delivery } from '@aepkit/binding';
 import { comparePositions, positionOf, type SeqPosition } from '@aepkit/envelope';
+import { attributesOf } from '@aepkit/envelope/internal';
 import { hasGapBefore, nextToCheck } from '@aepkit/replay-buffer/internal';
 import { BoundedMap } from '@aepkit/utils';
 

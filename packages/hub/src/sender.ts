@@ -1,6 +1,5 @@
 // A session belongs to its first sender. The hub identifies the sender, and a durable log enforces
 // the rule inside its commit, where there's no race. Other logs rely on `SessionOwners`.
-import { attributesOf } from '@aepkit/envelope/internal';
 import {
   emitsAs,
   isTrusted,
@@ -8,6 +7,7 @@ import {
   type Principal,
 } from '@aepkit/access/internal/principal';
 import { isCommand, type WireEvent } from '@aepkit/envelope';
+import { attributesOf } from '@aepkit/envelope/internal';
 
 import { HubError } from './errors.js';
 import type { Sender } from './event-log.js';

@@ -1,5 +1,5 @@
-import { attributesOf } from '@aepkit/envelope/internal';
 import type { WireEvent } from '@aepkit/envelope';
+import { attributesOf } from '@aepkit/envelope/internal';
 
 import type { Commands } from './contracts.js';
 import type { EventLog, Sender } from './event-log.js';

@@ -1,5 +1,5 @@
-import { attributesOf } from '@aepkit/envelope/internal';
 import type { AepEvent, WireEvent } from '@aepkit/envelope';
+import { attributesOf } from '@aepkit/envelope/internal';
 import { fitToHeap } from '@aepkit/utils';
 
 import { HubError } from './errors.js';

@@ -49,3 +49,14 @@ it.each([`{${HEAD},"tenantId":"acme"}`, `{${HEAD}, "data":{"n":1,"n":2}}`])(
     }
   },
 );
+
+it('a copy of a stored or replayed Event has its event', () => {
+  const wire = parseEvent(`{${HEAD}}`);
+  const buffer = new ReplayBuffer();
+  buffer.admit(wire);
+  const [step] = [...buffer.replay({ type: 'all' }, 1)].flat();
+  assert(step?.type === 'event');
+  for (const item of [step.wire, new LogEvent(wire.json, 1)]) {
+    expect(structuredClone(item)).toMatchObject(wire);
+  }
+});

@@ -2,7 +2,7 @@ import { type FramePart, writePart } from '@aepkit/binding/internal/node';
 import { attributesOf, textOf } from '@aepkit/envelope/internal';
 import type { LogOffset } from '@aepkit/hub';
 
-import { type Line, LF, type NewBatch, SPACE, toMarker } from './batches.js';
+import { LF, type Line, type NewBatch, SPACE, toMarker } from './batches.js';
 
 const MIN_BYTES = 65_536;
 /** A larger buffer is rare, and isn't kept for the next commit. */

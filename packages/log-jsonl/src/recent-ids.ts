@@ -40,7 +40,7 @@ function hashText(text: string, seed: number): number {
  */
 export class RecentIds<Part> {
   readonly #mask: number;
-  /** Entries are numbered from 1, and each bucket is a chain from its newest entry to its oldest. */
+  /** Entries are numbered from 1, and a bucket is a chain from its newest to its oldest. */
   readonly #buckets: Float64Array;
   readonly #older: Float64Array;
   readonly #hashes: Int32Array;

@@ -120,6 +120,7 @@ async function* replayAll(
   hint: ReplayHint,
 ): AsyncGenerator<readonly Replayed[]> {
   const { segments, index } = contents;
+  const [oldest] = index.parts;
   const isWhole = segments.start === 0 && index.parts.every((part) => part.isComplete);
   if (!isWhole || segments.bytes > index.recentBytes) {
     yield* replayLog(contents, { offset: segments.start, skipEvicted: true }, upTo, hint);
@@ -129,7 +130,7 @@ async function* replayAll(
     for (const part of index.parts) {
       for (const { offset } of await findRows(part, 0, upTo)) wanted.add(offset);
     }
-    if (segments.start > 0) throw evictedError();
+    if (oldest?.isExpired === true) throw evictedError();
     yield* replayAllSessions(index, ({ offset }) => wanted.has(offset));
   } else {
     yield* replayAllSessions(index, ({ offset }) => offset <= upTo);

@@ -4,7 +4,10 @@ import { dirname } from 'node:path';
 import { after, backgroundTimers } from '@aepkit/utils';
 import { orMissing, syncFolder } from '@aepkit/utils/files';
 
-/** A check costs as much as a write. Until the next, it's as if the file had gone that much later. */
+/**
+ * A check costs as much as a write. Deleting the file between two checks has the same effect as
+ * deleting it at the second.
+ */
 const CHECK_INTERVAL_MS = 100;
 
 export interface SegmentWriterOptions {
@@ -18,8 +21,8 @@ export class SegmentWriter {
   readonly #path: string;
   readonly #options: SegmentWriterOptions;
   /**
-   * With `O_DSYNC`, a write and its flush share a trip to the thread pool. On other systems, such as
-   * macOS, that flag would leave the data in the drive's cache.
+   * With `O_DSYNC`, a write and its flush share a trip to the thread pool. On other systems, such
+   * as macOS, that flag would leave the data in the drive's cache.
    */
   readonly #writeFlushes: boolean;
   #file: FileHandle | undefined;

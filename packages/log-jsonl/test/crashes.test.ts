@@ -6,23 +6,12 @@ import {
   statSync,
   truncateSync,
 } from 'node:fs';
-import type { FileHandle } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 
 import { fakeClock } from '@aepkit/testkit/fake-clock';
-import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 
-import {
-  event,
-  fileMethods,
-  padded,
-  range,
-  read,
-  readAll,
-  replaceFlushes,
-  sender,
-  setup,
-} from './support.js';
+import { event, padded, range, read, readAll, replaceFlushes, sender, setup } from './support.js';
 
 /** A store that knows how much of each file has been flushed. */
 async function setupDisk() {

@@ -1,5 +1,3 @@
-import { defined } from '@aepkit/utils';
-import { attributesOf, SealedEvent } from '@aepkit/envelope/internal';
 import {
   type EventItem,
   type ExhaustedItem,
@@ -9,6 +7,8 @@ import {
   type WireEvent,
   type WithheldItem,
 } from '@aepkit/envelope';
+import { attributesOf, SealedEvent } from '@aepkit/envelope/internal';
+import { defined } from '@aepkit/utils';
 
 import type { Missing, Verdict } from './memory.js';
 import type { ResumeMode } from './resume-plan.js';

@@ -1,4 +1,3 @@
-import { attributesOf } from '@aepkit/envelope/internal';
 import {
   comparePositions,
   dedupeKey,
@@ -6,6 +5,7 @@ import {
   sessionKey,
   type WireEvent,
 } from '@aepkit/envelope';
+import { attributesOf } from '@aepkit/envelope/internal';
 import { BoundedMap, isObject, resolveLimits } from '@aepkit/utils';
 
 import { ClientError } from '../errors.js';

@@ -1,5 +1,5 @@
-import { attributesOf } from '@aepkit/envelope/internal';
 import { timeMs, type WireEvent } from '@aepkit/envelope';
+import { attributesOf } from '@aepkit/envelope/internal';
 import { HubError, type Ingress, type PeerConnection, type Policy } from '@aepkit/hub';
 import {
   type IdentityClaims,
@@ -57,8 +57,9 @@ export class IdentityPolicy implements Policy {
   check(events: readonly WireEvent[], { connection: peer }: Ingress): void {
     // Check the name in the `hello` too, since that's what the roster shows.
     this.#checkAgent(peer?.agent, peer, 0);
-    for (const [index, wire] of events.entries())
+    for (const [index, wire] of events.entries()) {
       this.#checkAgent(attributesOf(wire).agent, peer, index);
+    }
   }
 
   /** Returns the connected peers that have presented a document. */

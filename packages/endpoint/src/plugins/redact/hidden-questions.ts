@@ -1,10 +1,10 @@
 // An agent doesn't know that the server has hidden a part of its question, and would accept any
 // Allow. So the server remembers the question, and refuses an Allow from whoever can't see it.
-import { attributesOf, headOf } from '@aepkit/envelope/internal';
 import type { Principal } from '@aepkit/access';
 import { checkAnswer } from '@aepkit/client/control';
 import { RESPOND } from '@aepkit/client/internal/control';
 import type { AepEvent, JsonObject, WireEvent } from '@aepkit/envelope';
+import { attributesOf, headOf } from '@aepkit/envelope/internal';
 import { HubError, type Ingress } from '@aepkit/hub';
 import {
   isShownWhole,

@@ -1,8 +1,8 @@
 // Decides which secrets to look for in what a hub is about to store.
-import { attributesOf } from '@aepkit/envelope/internal';
 import type { Principal } from '@aepkit/access';
 import { emitsAs, toStranger } from '@aepkit/access/internal/principal';
 import type { WireEvent } from '@aepkit/envelope';
+import { attributesOf } from '@aepkit/envelope/internal';
 import type { Ingress } from '@aepkit/hub';
 import type { SecretFilter } from '@aepkit/hub/internal';
 
