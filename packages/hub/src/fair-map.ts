@@ -33,8 +33,9 @@ export class FairMap<V> {
 
   set(key: string, value: V, sender: string): void {
     const holder = this.#bySender.get(sender) ?? { sender, entries: new BoundedMap<V>(Infinity) };
-    const isNew = !holder.entries.has(key);
-    if (isNew) this.delete(key);
+    const previous = this.#byKey.get(key);
+    const isNew = previous !== holder;
+    if (isNew && previous !== undefined) this.delete(key);
     holder.entries.set(key, value);
     this.#counts.add(holder, isNew ? 1 : 0);
     this.#bySender.set(sender, holder);

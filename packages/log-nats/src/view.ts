@@ -7,6 +7,7 @@ import {
   type SeqPosition,
   type WireEvent,
 } from '@aepkit/envelope';
+import { attributesOf } from '@aepkit/envelope/internal';
 import type { Admission } from '@aepkit/hub';
 import { findWrittenSessions, sessionTakenError } from '@aepkit/hub/durable';
 import { FairMap, type PendingBatch, toKey } from '@aepkit/hub/internal';
@@ -128,7 +129,8 @@ export class View {
   judge(group: readonly PendingBatch[], first: number): (Batch | Error)[] {
     const claims = new Map<string, string>();
     const keys = new Set<string>();
-    const admit = ({ event }: WireEvent): Admission => {
+    const admit = (wire: WireEvent): Admission => {
+      const event = attributesOf(wire);
       const key = dedupeKey(event);
       if (keys.has(key) || this.findStored(key, first) !== undefined) return 'duplicate';
       keys.add(key);
@@ -241,7 +243,7 @@ export class View {
 
 function findPeaks(commit: Commit | undefined): Map<string, SeqPosition> {
   const peaks = new Map<string, SeqPosition>();
-  for (const { event } of commit?.batches.flatMap(({ events }) => events) ?? []) {
+  for (const event of commit?.batches.flatMap(({ events }) => events.map(attributesOf)) ?? []) {
     const position = positionOf(event);
     if (position === undefined) continue;
     const { session, epoch, seq } = position;
@@ -270,6 +272,6 @@ function findSessionlessKeys({ batches }: Commit): string[] {
   return batches.flatMap(({ admissions, events }) =>
     events
       .filter((_, index) => admissions[index] === 'unbuffered')
-      .map(({ event }) => dedupeKey(event)),
+      .map((wire) => dedupeKey(attributesOf(wire))),
   );
 }
