@@ -92,21 +92,23 @@ export function checkUnits(context: RuleContext): void {
   // The name of a step is unique only within its run.
   const runScope = unit.kind === 'step' ? (event.run ?? '') : '';
   const key = toMapKey(unit.kind, session.key, runScope, id);
-  const unitState = state.units.touch(key) ?? {};
+  const known = state.units.touch(key);
+  const unitState = known ?? { start: undefined, hasEnded: false };
   if (unit.start === event.type) {
     unitState.start = toMapKey(event.id);
   } else {
-    checkUnitEnd(context, { kind: unit.kind, id, ...unitState });
+    checkUnitEnd(context, unit, id, unitState);
     unitState.hasEnded = true;
   }
-  state.units.set(key, unitState);
+  if (known === undefined) state.units.set(key, unitState);
 }
 
 function checkUnitEnd(
   context: RuleContext,
-  unit: UnitState & { kind: Unit['kind']; id: string },
+  { kind }: Unit,
+  id: string,
+  { start, hasEnded }: UnitState,
 ): void {
-  const { kind, id, start, hasEnded = false } = unit;
   if (hasEnded && kind === 'run') {
     context.report('second-run-terminal', `run ${quote(id)} has already ended`, '$.type');
   }

@@ -12,10 +12,23 @@ const STABLE_ATTRIBUTES: ReadonlySet<string> = new Set(
 /** Negative, so that none can be taken for a string's length. */
 const TAG = { scalar: -1, list: -2, object: -3 } as const;
 
+const SEED = { high: 0x243f6a88, low: 0x13198a2e } as const;
+
+function mixHigh(high: number, word: number): number {
+  const product = Math.imul(high ^ word, 0x9e3779b1);
+  return (product << 13) | (product >>> 19);
+}
+
+/** @param high the other lane, which has already taken the word */
+function mixLow(low: number, word: number, high: number): number {
+  const product = Math.imul(low + word, 0x85ebca77);
+  return (((product << 17) | (product >>> 15)) + high) | 0;
+}
+
 /** Two lanes of 32 bits, each of which multiplies and rotates with its own constants. */
 class Hash {
-  high = 0x243f6a88;
-  low = 0x13198a2e;
+  high: number = SEED.high;
+  low: number = SEED.low;
 
   addValue(value: unknown, only?: ReadonlySet<string>): void {
     if (typeof value === 'string') {
@@ -34,39 +47,48 @@ class Hash {
 
   /** Sums the members' own hashes, so that their order doesn't matter. */
   #addMembers(object: Record<string, unknown>, only: ReadonlySet<string> | undefined): void {
-    let high = 0;
-    let low = 0;
-    for (const name of Object.keys(object)) {
+    const { high, low } = this;
+    let highSum = 0;
+    let lowSum = 0;
+    for (const name in object) {
       const value = object[name];
       if (value === undefined || only?.has(name) === false) continue;
-      const member = new Hash();
-      member.#addText(name);
-      member.addValue(value);
+      if (!Object.prototype.hasOwnProperty.call(object, name)) continue;
+      this.high = SEED.high;
+      this.low = SEED.low;
+      this.#addText(name);
+      this.addValue(value);
       // Without more rounds, changes to the ends of two members could cancel out in the sum.
-      member.#add(member.high ^ member.low);
-      member.#add(member.high ^ member.low);
-      high = (high + member.high) | 0;
-      low = (low + member.low) | 0;
+      this.#add(this.high ^ this.low);
+      this.#add(this.high ^ this.low);
+      highSum = (highSum + this.high) | 0;
+      lowSum = (lowSum + this.low) | 0;
     }
+    this.high = high;
+    this.low = low;
     this.#add(TAG.object);
-    this.#add(high);
-    this.#add(low);
+    this.#add(highSum);
+    this.#add(lowSum);
   }
 
   #addText(text: string): void {
     const { length } = text;
     this.#add(length);
+    // Local variables stay in registers.
+    let { high, low } = this;
     for (let index = 1; index < length; index += 2) {
-      this.#add(text.charCodeAt(index - 1) | (text.charCodeAt(index) << 16));
+      const word = text.charCodeAt(index - 1) | (text.charCodeAt(index) << 16);
+      high = mixHigh(high, word);
+      low = mixLow(low, word, high);
     }
+    this.high = high;
+    this.low = low;
     if (length % 2 === 1) this.#add(text.charCodeAt(length - 1));
   }
 
   #add(word: number): void {
-    const high = Math.imul(this.high ^ word, 0x9e3779b1);
-    const low = Math.imul(this.low + word, 0x85ebca77);
-    this.high = (high << 13) | (high >>> 19);
-    this.low = (((low << 17) | (low >>> 15)) + high) | 0;
+    this.high = mixHigh(this.high, word);
+    this.low = mixLow(this.low, word, this.high);
   }
 }
 

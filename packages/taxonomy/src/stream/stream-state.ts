@@ -93,8 +93,8 @@ interface SessionState {
 /** A run, tool call, step, task or subagent. */
 export interface UnitState {
   /** The start Event's id, as a map key. */
-  start?: string;
-  hasEnded?: boolean;
+  start: string | undefined;
+  hasEnded: boolean;
 }
 
 /** An attention request. It may be created early, by an Event that refers to it. */
@@ -164,11 +164,9 @@ export function findOrCreateSession(
   name: string,
 ): SessionState {
   const key = toMapKey(source, name);
-  const session = state.sessions.get(key) ?? {
-    key,
-    nameKey: toMapKey(name),
-    maxPosition: { epoch: -1, seq: -1 },
-  };
+  const known = state.sessions.touch(key);
+  if (known !== undefined) return known;
+  const session = { key, nameKey: toMapKey(name), maxPosition: { epoch: -1, seq: -1 } };
   state.sessions.set(key, session);
   return session;
 }
