@@ -504,11 +504,8 @@ export class SubscriptionConsumer {
   /** Sends a message in the session, unless it has ended. */
   #send(outgoing: Outgoing): void {
     if (isFinal(this.#state)) return;
-    const message = createMessage(this.#settings, this.#version, {
-      target: this.#settings.target,
-      session_id: this.#sessionId,
-      ...outgoing,
-    });
+    const address = { target: this.#settings.target, session_id: this.#sessionId };
+    const message = createMessage(this.#settings, this.#version, Object.assign(address, outgoing));
     this.#settings.send(JSON.stringify(message));
   }
 }

@@ -5,7 +5,7 @@ import { defined } from '@aepkit/utils';
 
 import { type Filter, valuesOf } from './filter.js';
 import { isControlType, type Message, MESSAGE_VERSION } from './message.js';
-import { memberText, withMember } from './message-text.js';
+import { memberTexts, withMember } from './message-text.js';
 
 /**
  * Converts an AEP-0001 Event to a subscription model message.
@@ -82,7 +82,7 @@ function fitsEventType(pattern: string): boolean {
  */
 export function encodeEventMessage({ event, json }: WireEvent): string {
   const fields = JSON.stringify({ ...eventToMessage(event), payload: undefined }).slice(0, -1);
-  const data = memberText(json, 'data');
+  const [data] = memberTexts(json, 'data');
   const attributes = data === undefined ? json : withMember(json, 'data', 'null');
   return `${fields},"payload":${data ?? '{}'},"aep_event":${attributes}}`;
 }
@@ -94,11 +94,8 @@ export function encodeEventMessage({ event, json }: WireEvent): string {
  * @throws EnvelopeError if the Event is invalid
  */
 export function decodeEventMessage(text: string): WireEvent | undefined {
-  const attributes = memberText(text, 'aep_event');
+  const [attributes, payload = '{}'] = memberTexts(text, 'aep_event', 'payload');
   if (attributes?.startsWith('{') !== true) return undefined;
-  const json =
-    memberText(attributes, 'data') === undefined
-      ? attributes
-      : withMember(attributes, 'data', memberText(text, 'payload') ?? '{}');
+  const json = withMember(attributes, 'data', payload, { canAppend: false });
   return parseEvent(json, { maxBytes: Infinity });
 }

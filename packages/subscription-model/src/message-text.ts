@@ -53,30 +53,36 @@ function withVersion(text: string, version: Version): string {
 }
 
 /**
- * Returns the original text of an object's member. A strict parser must have accepted the text, so
+ * Returns the original text of an object's members. A strict parser must have accepted the text, so
  * that each name occurs once.
  */
-export function memberText(text: string, name: string): string | undefined {
+export function memberTexts(text: string, ...names: string[]): (string | undefined)[] {
   const editor = new JsonEditor(text);
-  let value: string | undefined;
+  const values = names.map((): string | undefined => undefined);
   // `filter` is only used to visit the members, so keep them all.
   editor.filter('{', (member) => {
-    if (member === name) value = editor.read();
+    if (names.includes(member)) values[names.indexOf(member)] = editor.read();
     return true;
   });
-  return value;
+  return values;
 }
 
-/** Replaces or appends a member. The object must not be empty. */
-export function withMember(text: string, name: string, value: string): string {
+/** Replaces or appends a member. To append one, the object must not be empty. */
+export function withMember(
+  text: string,
+  name: string,
+  value: string,
+  { canAppend = true }: { readonly canAppend?: boolean } = {},
+): string {
   const editor = new JsonEditor(text);
-  const names = new Set<string>();
+  let shouldAppend = canAppend;
   editor.filter('{', (member) => {
-    if (member === name) editor.replace(value);
-    names.add(member);
+    if (member !== name) return true;
+    editor.replace(value);
+    shouldAppend = false;
     return true;
   });
-  if (!names.has(name)) editor.append(name, value);
+  if (shouldAppend) editor.append(name, value);
   return editor.result();
 }
 

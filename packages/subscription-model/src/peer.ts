@@ -74,13 +74,9 @@ export function createMessage(
   version: Version,
   outgoing: Outgoing,
 ): Version & Pick<Message, 'id' | 'source' | 'created_at'> & Outgoing {
-  return {
-    ...version,
-    id: createMessageId(),
-    source,
-    created_at: new Date().toISOString(),
-    ...outgoing,
-  };
+  const fields = { id: createMessageId(), source, created_at: new Date().toISOString() };
+  // This runs for each acknowledgement, and V8 is slow to add members after a spread.
+  return Object.assign({}, version, fields, outgoing);
 }
 
 /**

@@ -2,14 +2,14 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 
 import { type EventItem, SubscriptionConsumer, SubscriptionProducer } from '../src/index.js';
-import { memberText, toSingleLine, withMember } from '../src/message-text.js';
+import { memberTexts, toSingleLine, withMember } from '../src/message-text.js';
 import { message, rig } from './support.js';
 
 const HUGE =
   '{"n":12345678901234567890,"small":1e-400,"z":-0,"f":1.0,"t":"\\u00e9\\ud83d\\ude00/"}';
 
 describe('the text of a member', () => {
-  it('memberText and withMember work for any JSON text of any object', () => {
+  it('memberTexts and withMember work for any JSON text of any object', () => {
     fc.assert(
       fc.property(
         fc.dictionary(fc.string({ unit: 'binary' }), fc.jsonValue(), { minKeys: 1 }),
@@ -19,7 +19,7 @@ describe('the text of a member', () => {
           const copy = JSON.parse(JSON.stringify(object)) as Record<string, unknown>;
           const text = JSON.stringify(copy, undefined, indent);
           for (const name of Object.keys(copy)) {
-            expect(JSON.parse(memberText(text, name) ?? '')).toEqual(copy[name]);
+            expect(JSON.parse(memberTexts(text, name)[0] ?? '')).toEqual(copy[name]);
             const changed = JSON.parse(withMember(text, name, JSON.stringify(other))) as Record<
               string,
               unknown
@@ -31,21 +31,21 @@ describe('the text of a member', () => {
             expect(Object.entries(changed)).toEqual(expected);
           }
           if (Object.hasOwn(copy, 'delivery')) return;
-          expect(memberText(text, 'delivery')).toBeUndefined();
+          expect(memberTexts(text, 'delivery')[0]).toBeUndefined();
           expect(JSON.parse(withMember(text, 'delivery', '7'))).toEqual({ ...copy, delivery: 7 });
         },
       ),
     );
   });
 
-  it('memberText finds only members of the first level, however they are written', () => {
+  it('memberTexts finds only members of the first level, however they are written', () => {
     const text =
       '{ "a" : {"delivery":1, "}":"\\\\\\""} , "d\\u0065livery"\t: [ 1 , "]" ] , "b":2 }';
-    expect(memberText(text, 'delivery')).toBe('[ 1 , "]" ]');
+    expect(memberTexts(text, 'delivery')[0]).toBe('[ 1 , "]" ]');
     expect(withMember(text, 'delivery', '{}')).toBe(
       '{ "a" : {"delivery":1, "}":"\\\\\\""} , "d\\u0065livery"\t: {} , "b":2 }',
     );
-    expect([memberText(text, 'b'), memberText(text, '}'), memberText('{"s":"x"}', 's')]).toEqual([
+    expect([...memberTexts(text, 'b', '}'), ...memberTexts('{"s":"x"}', 's')]).toEqual([
       '2',
       undefined,
       '"x"',
@@ -116,6 +116,6 @@ describe('what comes as text', () => {
       `"payload":${HUGE}`,
     );
     peer.receive(new TextEncoder().encode(text));
-    expect(items.map((item) => memberText(item.text, 'payload'))).toEqual([HUGE, HUGE]);
+    expect(items.map((item) => memberTexts(item.text, 'payload')[0])).toEqual([HUGE, HUGE]);
   });
 });

@@ -90,7 +90,7 @@ async function* subscribeByModel(
     }
     const event = decodeEventMessage(item.text);
     if (event === undefined) throw notServedError(endpoint.url);
-    if (matches(event)) yield { type: 'event', ...event, replaces: false };
+    if (matches(event)) yield Object.assign(event, { type: 'event', replaces: false } as const);
     if (item.message.delivery?.mode !== 'best_effort') acknowledged += 1;
   }
   if (acknowledged > 0) {
