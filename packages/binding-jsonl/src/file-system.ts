@@ -6,6 +6,7 @@ import { orMissing } from '@aepkit/utils/files';
 import { JsonlFollowError } from './errors.js';
 
 export const LF = 0x0a;
+export const CHUNK_BYTES = 65_536;
 
 export interface FileEntry {
   readonly path: string;

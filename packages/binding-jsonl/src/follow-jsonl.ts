@@ -9,7 +9,12 @@ import {
   pathOption,
   statRegularFile,
 } from './file-system.js';
-import { type FollowOptions, type FollowSettings, resolveFollowOptions } from './follow-options.js';
+import {
+  type FollowOptions,
+  type FollowSettings,
+  resolveFollowOptions,
+  type TailOptions,
+} from './follow-options.js';
 import type { FollowItem } from './items.js';
 import { LateFiles } from './late-files.js';
 import type { JsonlPosition } from './position.js';
@@ -41,7 +46,12 @@ import { type WakeReason, Watcher } from './watcher.js';
  * ```
  */
 export function followJsonl(path: string, options: FollowOptions = {}): JsonlFollower {
-  return new JsonlFollower(pathOption('path', path), resolveFollowOptions(options));
+  return tailJsonl(path, options, {});
+}
+
+/** Like {@link followJsonl}, with options that aren't public. */
+export function tailJsonl(path: string, options: FollowOptions, more: TailOptions): JsonlFollower {
+  return new JsonlFollower(pathOption('path', path), { ...resolveFollowOptions(options), ...more });
 }
 
 /**
@@ -122,9 +132,10 @@ export class JsonlFollower implements AsyncIterable<FollowItem> {
         yield* this.#lateFiles.read();
         yield* this.#followPath(reason);
         if (this.#settings.live !== false) continue;
-        return yield [...this.#lateFiles.tails, this.#current].flatMap(
-          (tail) => tail?.rest() ?? [],
-        );
+        for (const tail of [...this.#lateFiles.tails, this.#current]) {
+          if (tail !== undefined) yield await tail.rest();
+        }
+        return;
       }
     } catch (cause) {
       throw followError(cause, this.#path);
@@ -138,14 +149,14 @@ export class JsonlFollower implements AsyncIterable<FollowItem> {
    * counts as new in the next scan.
    */
   async *#openFirstFile(): Batches {
-    const { from } = this.#settings;
+    const { from, last } = this.#settings;
     const rotated = await this.#scanForRotations();
     if (typeof from === 'object') return yield* this.#resume(from, rotated);
     const readable = rotated.filter((file) => !isArchive(file));
     if (from === 'oldest' && readable.length > 0) return yield* this.#switchFile(readable);
     this.#rotatedMs = this.#watcher.rotatedMs;
     if ((await statRegularFile(this.#path)) === undefined) return;
-    this.#current = await Tail.open(this.#path, from, this.#settings);
+    this.#current = await Tail.open(this.#path, last ? 'last' : from, this.#settings);
     if (this.#current !== undefined) yield this.#current.opened();
   }
 
@@ -302,7 +313,7 @@ export class JsonlFollower implements AsyncIterable<FollowItem> {
       try {
         if (copy.stats.size > copy.offset) yield copy.opened();
         yield* copy.read();
-        yield copy.rest();
+        yield await copy.rest();
       } finally {
         await copy.close();
       }

@@ -1,3 +1,4 @@
+import type { WireEvent } from '@aepkit/envelope';
 import { DEFAULT_MAX_BYTES } from '@aepkit/envelope/internal';
 import {
   checkLimit,
@@ -67,7 +68,21 @@ const OPTIONS: OptionNames<FollowOptions> = {
   listSiblings: false,
 };
 
+/** What `aep tail` needs. With either option, the follower's position is no use for resuming. */
+export interface TailOptions {
+  /**
+   * Starts this many matching Events before the end of the file, in place of `from: 'start'`. Only
+   * problems then have their true line numbers.
+   */
+  readonly last?:
+    | { readonly count: number; readonly matches?: ((event: WireEvent) => boolean) | undefined }
+    | undefined;
+  /** Yields a file's last line as an Event if it only lacks the line feed. */
+  readonly readsLastLine?: boolean;
+}
+
 export type FollowSettings = FollowOptions &
+  TailOptions &
   Resolved<Pick<FollowOptions, 'from' | 'maxLineBytes' | 'pollMs' | 'lateMs' | 'maxLateFiles'>>;
 
 /** Returns file names in a log's folder, or `undefined` to have the follower list it instead. */

@@ -77,6 +77,11 @@ export type FollowNote =
 /** What a follower yields. */
 export type FollowItem = FollowedLine | FollowNote;
 
+/** Whether this is a line that had to be skipped. */
+export function isProblem({ type }: JsonlItem): boolean {
+  return type === 'invalid' || type === 'skipped-version';
+}
+
 export function lost({ file, offset }: { file: string; offset: number }): FollowNote {
   return { type: 'lost', file, offset };
 }

@@ -152,10 +152,10 @@ export class JsonlReader {
     if (BLANK.test(text)) return { type: 'blank', ...range };
     try {
       // The line is already within `maxLineBytes`. `parseEvent` is faster without options, so only
-      // lift its size limit when ours is higher.
-      const options = this.#maxLineBytes > DEFAULT_MAX_BYTES ? { maxBytes: Infinity } : undefined;
-      const { event, json, received } = parseEvent(text, options);
+      // lift its size limit for a line that needs it.
       const { line, start, end } = range;
+      const options = end - start > DEFAULT_MAX_BYTES ? { maxBytes: Infinity } : undefined;
+      const { event, json, received } = parseEvent(text, options);
       const item = { type: 'event', event, json, line, start, end } as const;
       return received === undefined ? item : { ...item, received };
     } catch (error) {

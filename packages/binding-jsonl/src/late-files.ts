@@ -59,8 +59,8 @@ export class LateFiles {
 
   async *#close(tail: Tail, ending: 'end' | 'truncated'): Batches {
     this.#expiries.delete(tail);
-    await tail.close();
+    const rest = await tail.rest().finally(() => tail.close());
     if (ending === 'truncated') yield [lost(tail.position())];
-    yield tail.rest();
+    yield rest;
   }
 }

@@ -29,21 +29,37 @@ export async function* readJsonl(
   source: ByteSource,
   options: JsonlReaderOptions = {},
 ): AsyncGenerator<JsonlItem, void, void> {
+  for await (const items of readJsonlBatches(source, options)) {
+    for (const item of items) yield item;
+  }
+}
+
+/** Like {@link readJsonl}, but without the cost of an `await` for each line. */
+export async function* readJsonlBatches(
+  source: ByteSource,
+  options: JsonlReaderOptions,
+): AsyncGenerator<JsonlItem[], void, void> {
   checkSource(source);
   const reader = new JsonlReader(options);
   const chunks = 'getReader' in source ? readChunks(source) : source;
   for await (const chunk of chunks) {
     checkChunk(chunk);
     for (let offset = 0; offset < chunk.length; offset += STEP_BYTES) {
-      for (const item of reader.push(chunk.subarray(offset, offset + STEP_BYTES))) yield item;
+      yield reader.push(chunk.subarray(offset, offset + STEP_BYTES));
     }
   }
+  yield readLastLine(reader);
+}
+
+/** Ends a reader's input, and returns the items for any bytes after the last line feed. */
+export function readLastLine(reader: JsonlReader): JsonlItem[] {
   const tail = reader.tail();
-  if (tail === undefined) return;
+  if (tail === undefined) return [];
   // A truncated Event is never valid JSON, so one that parses only lacks its line feed.
   const items = reader.push(Uint8Array.of(LINE_FEED));
-  if (items.at(-1)?.type === 'event') yield* items.map((item) => ({ ...item, end: tail.end }));
-  else yield tail;
+  return items.at(-1)?.type === 'event'
+    ? items.map((item) => ({ ...item, end: tail.end }))
+    : [tail];
 }
 
 function checkSource(source: unknown): void {

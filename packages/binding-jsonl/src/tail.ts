@@ -4,11 +4,13 @@ import { type FileHandle, open } from 'node:fs/promises';
 
 import { orMissing } from '@aepkit/utils/files';
 
-import { type FileEntry, fileId, LF, readRange, stableId } from './file-system.js';
+import { CHUNK_BYTES, type FileEntry, fileId, readRange, stableId } from './file-system.js';
 import type { FollowSettings } from './follow-options.js';
-import type { FollowItem } from './items.js';
+import { type FollowedLine, type FollowItem, isProblem, type JsonlItem } from './items.js';
 import { JsonlReader } from './jsonl-reader.js';
+import { findLastEvents, lastLineStart, lineNumberAt } from './last-events.js';
 import type { JsonlPosition } from './position.js';
+import { readLastLine } from './read-jsonl.js';
 
 /**
  * How many bytes before an offset are compared to identify a file. They usually include Event ids,
@@ -17,10 +19,11 @@ import type { JsonlPosition } from './position.js';
 const WINDOW_BYTES = 4_096;
 /** How much of their SHA-256 a position keeps. */
 const CHECK_HEX_DIGITS = 32;
-const CHUNK_BYTES = 65_536;
 
 /** Items are yielded in batches to amortize the overhead of async generators. */
 export type Batches<Result = void> = AsyncGenerator<Iterable<FollowItem>, Result, void>;
+
+type Start = FollowSettings['from'] | 'last';
 
 /** The end of the last line that the caller received. */
 interface Delivered {
@@ -42,25 +45,31 @@ export class Tail {
   /** Whether a copy has taken over from this file. */
   isContinued = false;
   readonly #file: FileHandle;
-  readonly #maxLineBytes: number;
+  readonly #settings: FollowSettings;
   #offset = 0;
   #reader = new JsonlReader();
   /** The bytes before `offset`, to compare at the next read. */
   #window: Buffer = Buffer.alloc(0);
   #delivered: Delivered = { offset: 0, line: 1, window: this.#window };
+  /** The last Events before the offset at which the file was opened. */
+  #lastEvents: JsonlItem[] = [];
+  /** Where the reader began, until the lines before that have been counted. */
+  #uncounted: Pick<Delivered, 'offset' | 'line'> | undefined;
+  /** What to add to the reader's line numbers. */
+  #lineShift = 0;
 
-  private constructor({ path, stats }: FileEntry, file: FileHandle, maxLineBytes: number) {
+  private constructor({ path, stats }: FileEntry, file: FileHandle, settings: FollowSettings) {
     this.path = path;
     this.stats = stats;
     this.#file = file;
-    this.#maxLineBytes = maxLineBytes;
+    this.#settings = settings;
   }
 
   /** Opens a file, or returns `undefined` if it's missing or doesn't match the position. */
   static async open(
     path: string,
-    from: FollowSettings['from'],
-    { maxLineBytes }: FollowSettings,
+    from: Start,
+    settings: FollowSettings,
   ): Promise<Tail | undefined> {
     // Without O_NONBLOCK, opening a pipe waits for a writer. On Windows the flag is undefined,
     // which counts as 0.
@@ -69,7 +78,7 @@ export class Tail {
     let isMatch = false;
     try {
       const stats = await file.stat({ bigint: true });
-      const tail = new Tail({ path, stats }, file, maxLineBytes);
+      const tail = new Tail({ path, stats }, file, settings);
       isMatch = await tail.#startAt(from);
       return isMatch ? tail : undefined;
     } finally {
@@ -78,13 +87,19 @@ export class Tail {
   }
 
   /** Returns false if the file's content doesn't match the position. */
-  async #startAt(from: FollowSettings['from']): Promise<boolean> {
+  async #startAt(from: Start): Promise<boolean> {
     if (typeof from === 'object') {
       await this.seek(from.offset, from.line);
       return from.offset <= this.stats.size && from.check === this.position().check;
     }
-    const offset = from === 'end' ? await lastLineStart(this.#file, Number(this.stats.size)) : 0;
-    await this.seek(offset);
+    const size = Number(this.stats.size);
+    if (from === 'last') {
+      const { events, offset } = await findLastEvents(this.#file, size, this.#settings);
+      this.#lastEvents = events;
+      await this.seek(offset);
+    } else {
+      await this.seek(from === 'end' ? await lastLineStart(this.#file, size) : 0);
+    }
     return true;
   }
 
@@ -109,9 +124,11 @@ export class Tail {
   /** Moves to `offset`, which must be the start of a line, and numbers that line `line`. */
   async seek(offset: number, line = 1): Promise<void> {
     this.#window = await readRange(this.#file, Math.max(0, offset - WINDOW_BYTES), offset);
-    this.#reader = new JsonlReader({ maxLineBytes: this.#maxLineBytes, offset, line });
+    this.#reader = new JsonlReader({ maxLineBytes: this.#settings.maxLineBytes, offset, line });
     this.#delivered = { offset, line, window: this.#window };
     this.#offset = offset;
+    this.#uncounted = this.#settings.last && { offset, line };
+    this.#lineShift = 0;
   }
 
   /**
@@ -119,12 +136,15 @@ export class Tail {
    * file was truncated, even if it has since grown past its old size.
    */
   async *read(): Batches<'end' | 'truncated'> {
+    if (this.#lastEvents.length > 0) yield this.#toFollowed(this.#lastEvents.splice(0));
     for (;;) {
       const overlap = this.#window.length;
       const bytes = await readRange(this.#file, this.#offset - overlap, this.#offset + CHUNK_BYTES);
       if (!this.#window.equals(bytes.subarray(0, overlap))) return 'truncated';
       if (bytes.length === overlap) return 'end';
-      yield this.#deliver(bytes, overlap);
+      const items = this.#reader.push(bytes.subarray(overlap));
+      if (items.some(isProblem)) await this.#countSkippedLines();
+      yield this.#deliver(items, bytes, overlap);
     }
   }
 
@@ -150,21 +170,37 @@ export class Tail {
   }
 
   /** Returns the incomplete last line of a file that this follower will not read again. */
-  rest(): FollowItem[] {
+  async rest(): Promise<FollowItem[]> {
     const tail = this.#reader.tail();
-    return tail === undefined || this.isContinued ? [] : [{ ...tail, file: this.id }];
+    if (tail === undefined || this.isContinued) return [];
+    const items = this.#settings.readsLastLine === true ? readLastLine(this.#reader) : [tail];
+    if (items[0]?.type === 'tail') await this.#countSkippedLines();
+    return this.#toFollowed(items);
   }
 
   close(): Promise<void> {
     return this.#file.close();
   }
 
-  /**
-   * Yields the items in `bytes`, advancing the position with each. Skips the first `overlap` bytes,
-   * which have already been read.
-   */
-  *#deliver(bytes: Buffer, overlap: number): Generator<FollowItem> {
+  /** This reads the file from its start, so it waits until a problem needs its line number. */
+  async #countSkippedLines(): Promise<void> {
+    if (this.#uncounted === undefined) return;
+    const { offset, line } = this.#uncounted;
+    this.#uncounted = undefined;
+    this.#lineShift = (await lineNumberAt(this.#file, offset, this.#settings.signal)) - line;
+  }
+
+  /** Changes the items in place, which is much faster than copying each. */
+  #toFollowed(items: readonly JsonlItem[]): FollowedLine[] {
     const file = this.id;
+    return items.map((item) => Object.assign(item, { file, line: item.line + this.#lineShift }));
+  }
+
+  /**
+   * Yields the items of `bytes`, advancing the position with each. The first `overlap` bytes had
+   * already been read.
+   */
+  *#deliver(items: readonly JsonlItem[], bytes: Buffer, overlap: number): Generator<FollowItem> {
     const start = this.#offset - overlap;
     const moveTo = (offset: number, line: number): void => {
       if (offset <= this.#delivered.offset) return;
@@ -175,22 +211,12 @@ export class Tail {
 
     this.#offset = start + bytes.length;
     this.#window = bytes.subarray(-WINDOW_BYTES);
-    for (const item of this.#reader.push(bytes.subarray(overlap))) {
+    for (const item of this.#toFollowed(items)) {
       // A note precedes the item for its line, so it must not advance the position past that line.
       if (item.type !== 'note') moveTo(item.end, item.line + 1);
-      yield { ...item, file };
+      yield item;
     }
     // Skipped lines have no item.
-    moveTo(this.#reader.offset, this.#reader.line);
+    moveTo(this.#reader.offset, this.#reader.line + this.#lineShift);
   }
-}
-
-/** Returns the offset after the last line feed of a file. */
-async function lastLineStart(file: FileHandle, size: number): Promise<number> {
-  for (let end = size; end > 0; end -= CHUNK_BYTES) {
-    const start = Math.max(0, end - CHUNK_BYTES);
-    const index = (await readRange(file, start, end)).lastIndexOf(LF);
-    if (index >= 0) return start + index + 1;
-  }
-  return 0;
 }
