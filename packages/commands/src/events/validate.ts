@@ -5,7 +5,7 @@ import { Command } from '@commander-js/extra-typings';
 
 import { EXIT, type FlagsOf, positive } from '../command.js';
 import type { Context } from '../context.js';
-import { type Line, readLines } from '../logs/index.js';
+import { type Line, readLineBatches } from '../logs/read-lines.js';
 import { escapeText } from '../terminal.js';
 import { eventIssues, issueText } from './event-text.js';
 
@@ -63,15 +63,15 @@ async function validate(
   }
 
   let lastLine = 0;
-  for await (const item of readLines([file], {
-    maxLineBytes: flags.maxLineBytes,
-    stdin: context.stdin,
-  })) {
-    lastLine = item.line;
-    // Only the first line with an unknown protocol version is printed. The rest are just counted.
-    if (item.type === 'skipped') counts.error += item.count;
-    const issues = item.type === 'event' ? checkEvent(item.event, item.line) : checkLine(item);
-    for (const issue of issues) await report(issue, item.line);
+  const options = { maxLineBytes: flags.maxLineBytes, stdin: context.stdin };
+  for await (const items of readLineBatches([file], options)) {
+    for (const item of items) {
+      lastLine = item.line;
+      // Only the first line with an unknown protocol version is printed. The rest are just counted.
+      if (item.type === 'skipped') counts.error += item.count;
+      const issues = item.type === 'event' ? checkEvent(item.event, item.line) : checkLine(item);
+      for (const issue of issues) await report(issue, item.line);
+    }
   }
   for (const issue of stream?.end() ?? []) {
     await report(issue, requestLines.get(issue.eventId) ?? lastLine);

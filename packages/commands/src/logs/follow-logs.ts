@@ -2,14 +2,11 @@ import type { BigIntStats } from 'node:fs';
 import { realpath, stat } from 'node:fs/promises';
 import { basename, dirname, join, relative, resolve } from 'node:path';
 
-import {
-  type FollowItem,
-  followJsonl,
-  JsonlFollowError,
-  type ListSiblings,
-} from '@aepkit/binding-jsonl/follow';
+import { type FollowItem, JsonlFollowError, type ListSiblings } from '@aepkit/binding-jsonl/follow';
+import { tailJsonl } from '@aepkit/binding-jsonl/internal';
+import type { JsonlItem } from '@aepkit/binding-jsonl/reader';
 import type { WireEvent } from '@aepkit/envelope';
-import { BoundedMap, defined, delay, systemTimers } from '@aepkit/utils';
+import { BoundedMap, delay, systemTimers } from '@aepkit/utils';
 
 import { JsonlLogsError } from './errors.js';
 import { walkLogs } from './find-logs.js';
@@ -17,7 +14,7 @@ import { FolderIndex } from './folder-index.js';
 import { LogCursor, type LogPositionStore } from './log-cursor.js';
 import {
   type Line,
-  readLines,
+  readLineBatches,
   type ReadLinesOptions,
   readWholeFile,
   STANDARD_INPUT,
@@ -49,7 +46,10 @@ export interface FollowLogsOptions extends ReadLinesOptions {
    * @defaultValue `'start'`
    */
   readonly from?: 'start' | 'oldest' | 'end';
-  /** If set, starts this many Events from the end. */
+  /**
+   * If set, starts this many Events from the end. In a single file, earlier lines may go unread, so
+   * their problems aren't reported.
+   */
   readonly last?: number | undefined;
   /**
    * Set to `false` to end after the existing Events, instead of waiting for more. A last line then
@@ -83,7 +83,7 @@ export async function* followLogs(
   const cursor = new LogCursor((await store?.load()) ?? {}, store);
   const follower = new LogsFollower(root, cursor, options);
   try {
-    yield* root === STANDARD_INPUT ? follower.readInput() : follower.readPath();
+    yield* root === STANDARD_INPUT ? follower.readInput() : await follower.openPath();
   } catch (cause) {
     if (!(cause instanceof JsonlFollowError)) throw cause;
     const message = `cannot follow ${root}: ${cause.message}`;
@@ -91,6 +91,15 @@ export async function* followLogs(
   } finally {
     await cursor.save();
   }
+}
+
+type Events = AsyncIterable<WireEvent> | Iterable<WireEvent>;
+
+interface ReadLogOptions {
+  readonly live: boolean;
+  /** Starts this many Events before the end, without reading the rest. */
+  readonly last?: number;
+  readonly listSiblings?: ListSiblings;
 }
 
 /** A log in the followed folder. */
@@ -128,33 +137,58 @@ class LogsFollower {
   }
 
   async *readInput(): AsyncGenerator<WireEvent> {
-    const { last } = this.#options;
-    const events = this.#selectEvents(STANDARD_INPUT, readLines([STANDARD_INPUT], this.#options));
-    yield* last === undefined ? events : await takeLast(events, last, { byTime: false });
+    const lines = readLineBatches([STANDARD_INPUT], this.#options);
+    yield* await this.#keepLast(this.#selectEvents(STANDARD_INPUT, lines));
   }
 
-  async *readPath(): AsyncGenerator<WireEvent> {
+  /** Returns the Events rather than yielding them, since each generator slows them down. */
+  async openPath(): Promise<Events> {
     const path = this.#root;
-    const { last, live = true } = this.#options;
+    const { last, live = true, positions } = this.#options;
     const stats = await stat(path).catch(() => undefined);
     if (stats === undefined && !live) {
       throw new JsonlLogsError('missing', `${path} does not exist`, { path });
     }
 
-    const isFolder = stats?.isDirectory() === true;
-    this.#base = isFolder ? await resolveParent(path) : path;
-    if (this.#readsWholeFiles && (isFolder || stats?.isFile() === true)) {
-      yield* this.#readAllOnce(isFolder);
-      return;
+    if (stats?.isDirectory() === true) return await this.#openFolder();
+    this.#base = path;
+    if (stats?.isFile() !== true) return this.#readLog(path, { live });
+    if (last === undefined) {
+      return this.#readsWholeFiles ? this.#readOnce(path) : this.#readLog(path, { live });
     }
-    // `takeLast` advances the cursor to the end of each log, so the second `yield*` doesn't repeat
-    // any Events.
-    if (last !== undefined && stats !== undefined) {
-      const existing = isFolder ? this.#readChangedLogs() : this.#readLog(path, { live: false });
-      yield* await takeLast(existing, last, { byTime: isFolder });
-      if (this.#isSinglePass) return;
+    if (positions !== undefined || this.#start !== 'start') {
+      return this.#lastThen(this.#readLog(path, { live: false }), () =>
+        this.#readLog(path, { live }),
+      );
     }
-    yield* isFolder ? this.#followFolder() : this.#readLog(path, { live });
+    if (live) return this.#readLog(path, { live, last });
+    // A single pass ignores rotated files, and must work in a folder that can't be listed.
+    const listSiblings = () => Promise.resolve([]);
+    // A last line without a line feed comes on top of the others.
+    return await this.#keepLast(this.#readLog(path, { live, last, listSiblings }));
+  }
+
+  async #openFolder(): Promise<Events> {
+    this.#base = await resolveParent(this.#root);
+    const order = { byTime: true };
+    if (this.#readsWholeFiles) return await this.#keepLast(this.#readFolderOnce(), order);
+    if (this.#options.last === undefined) return this.#followFolder();
+    return this.#lastThen(this.#readChangedLogs(), () => this.#followFolder(), order);
+  }
+
+  async #keepLast(events: AsyncIterable<WireEvent>, order = { byTime: false }): Promise<Events> {
+    const { last } = this.#options;
+    return last === undefined ? events : await takeLast(events, last, order);
+  }
+
+  /** Reading `existing` moves the cursor to the end of each log, so `follow` repeats no Events. */
+  async *#lastThen(
+    existing: AsyncIterable<WireEvent>,
+    follow: () => Events,
+    order = { byTime: false },
+  ): AsyncGenerator<WireEvent> {
+    yield* await this.#keepLast(existing, order);
+    if (!this.#isSinglePass) yield* follow();
   }
 
   /** Nothing will continue from here, so a last line counts even without its line feed. */
@@ -165,12 +199,6 @@ class LogsFollower {
 
   get #readsWholeFiles(): boolean {
     return this.#isSinglePass && this.#start === 'start';
-  }
-
-  async *#readAllOnce(isFolder: boolean): AsyncGenerator<WireEvent> {
-    const { last } = this.#options;
-    const events = isFolder ? this.#readFolderOnce() : this.#readOnce(this.#root);
-    yield* last === undefined ? events : await takeLast(events, last, { byTime: isFolder });
   }
 
   #readOnce(path: string): AsyncGenerator<WireEvent> {
@@ -273,16 +301,22 @@ class LogsFollower {
   }
 
   /** Yields the Events of one log. With `live: false`, it stops at the end of the file. */
-  #readLog(
+  async *#readLog(
     path: string,
-    { live, listSiblings }: { readonly live: boolean; readonly listSiblings?: ListSiblings },
+    { live, last, listSiblings }: ReadLogOptions,
   ): AsyncGenerator<WireEvent> {
-    const { signal, maxLineBytes } = this.#options;
+    const { signal, maxLineBytes, matches } = this.#options;
     const log = relative(this.#base, path);
     const from = this.#cursor.positions.get(log) ?? this.#start;
-    const options = defined({ from, live, watch: live, signal, maxLineBytes });
-    const follower = followJsonl(path, { ...options, listSiblings });
-    const isIgnored = (item: FollowItem | Line): boolean => {
+    const follower = tailJsonl(
+      path,
+      { from, live, watch: live, signal, maxLineBytes, listSiblings },
+      {
+        last: last === undefined ? undefined : { count: last, matches },
+        readsLastLine: this.#isSinglePass,
+      },
+    );
+    const isIgnored = (item: FollowItem): boolean => {
       if (item.type !== 'tail' || this.#options.live === false) return false;
       // While we follow, a later pass gets the rest of the line.
       if (item.file === follower.position()?.file) return true;
@@ -291,38 +325,24 @@ class LogsFollower {
       this.#reportedTails.set(key, true);
       return isReported;
     };
-    const items = this.#cursor.track(log, follower);
-    return this.#selectEvents(path, this.#isSinglePass ? this.#readTails(items) : items, isIgnored);
-  }
-
-  /** Replaces each `tail` with its Event, if that only lacks the line feed. */
-  async *#readTails(items: AsyncIterable<FollowItem>): AsyncGenerator<FollowItem | Line> {
-    const paths = new Map<string, string>();
-    for await (const item of items) {
-      if (item.type === 'opened') paths.set(item.file, item.path);
-      const path = item.type === 'tail' ? paths.get(item.file) : undefined;
-      if (item.type !== 'tail' || path === undefined) {
-        yield item;
-        continue;
-      }
-      // If the file has moved since, the `tail` reports the line.
-      const lines = await Array.fromAsync(readWholeFile(path, this.#options, item.start)).catch(
-        () => [],
-      );
-      yield lines.find(({ type }) => type === 'event') ?? item;
+    for await (const item of this.#cursor.track(log, follower)) {
+      if (isIgnored(item)) continue;
+      if (item.type !== 'event') this.#options.onNote?.(path, item);
+      else if (matches?.(item) !== false) yield item;
     }
   }
 
   async *#selectEvents(
     path: string,
-    items: AsyncIterable<FollowItem | Line>,
-    isIgnored?: (item: FollowItem | Line) => boolean,
+    batches: AsyncIterable<readonly (JsonlItem | Line)[]>,
   ): AsyncGenerator<WireEvent> {
-    const { matches = () => true, onNote } = this.#options;
-    for await (const item of items) {
-      if (isIgnored?.(item) === true) continue;
-      if (item.type !== 'event') onNote?.(path, item);
-      else if (matches(item)) yield item;
+    const { matches, onNote, signal } = this.#options;
+    for await (const items of batches) {
+      for (const item of items) {
+        if (signal?.aborted === true) return;
+        if (item.type !== 'event') onNote?.(path, { file: path, ...item });
+        else if (matches?.(item) !== false) yield item;
+      }
     }
   }
 }

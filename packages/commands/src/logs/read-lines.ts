@@ -1,14 +1,20 @@
-import { createReadStream } from 'node:fs';
+import { closeSync, createReadStream, openSync, readSync } from 'node:fs';
 import { addAbortSignal, type Readable } from 'node:stream';
 
-import { type JsonlItem, JsonlReader, readJsonl } from '@aepkit/binding-jsonl/reader';
+import { readJsonlBatches } from '@aepkit/binding-jsonl/internal';
+import { type JsonlItem, JsonlReader } from '@aepkit/binding-jsonl/reader';
 import { timeMs } from '@aepkit/envelope';
 import { DEFAULT_MAX_BYTES } from '@aepkit/envelope/internal';
+import { Slices } from '@aepkit/utils/slices';
 
 import { readError } from './errors.js';
 
 /** The path that stands for standard input. */
 export const STANDARD_INPUT = '-';
+
+const CHUNK_BYTES = 65_536;
+/** Shared by all files, since a small one never uses up a slice. */
+const slices = new Slices();
 
 export interface ReadLinesOptions {
   /**
@@ -42,13 +48,23 @@ export type Line = (
  */
 export async function* readLines(
   files: readonly string[],
-  { maxLineBytes = DEFAULT_MAX_BYTES, signal, stdin }: ReadLinesOptions = {},
+  options: ReadLinesOptions = {},
 ): AsyncGenerator<Line, void> {
+  for await (const lines of readLineBatches(files, options)) {
+    for (const line of lines) yield line;
+  }
+}
+
+/** Like {@link readLines}, but without the cost of an `await` for each line. */
+export async function* readLineBatches(
+  files: readonly string[],
+  { maxLineBytes = DEFAULT_MAX_BYTES, signal, stdin }: ReadLinesOptions,
+): AsyncGenerator<Line[], void> {
   for (const file of files) {
     const reader = new JsonlReader({ maxLineBytes });
     let reportedCount = 0;
     const toLine = (item: JsonlItem): Line => {
-      if (item.type !== 'skipped-version') return { file, ...item };
+      if (item.type !== 'skipped-version') return Object.assign(item, { file });
       reportedCount += 1;
       const version = JSON.stringify(item.version);
       const detail = `unknown protocol version ${version}. Further lines with it are not reported`;
@@ -57,7 +73,7 @@ export async function* readLines(
 
     try {
       for await (const chunk of openInput(file, { signal, stdin })) {
-        yield* reader.push(chunk).map(toLine);
+        yield reader.push(chunk).map(toLine);
       }
     } catch (error) {
       if (signal?.aborted === true) return;
@@ -65,41 +81,53 @@ export async function* readLines(
     }
 
     // No more input is coming, so treat any text after the last line feed as a line.
-    if (reader.tail() !== undefined) yield* reader.push(Buffer.from('\n')).map(toLine);
+    if (reader.tail() !== undefined) yield reader.push(Buffer.from('\n')).map(toLine);
     const count = reader.skipped - reportedCount;
-    if (count > 0) yield { file, type: 'skipped', line: reader.line, count };
+    if (count > 0) yield [{ file, type: 'skipped', line: reader.line, count }];
   }
 }
 
 /**
- * Yields the items of a log that someone may still be writing. Unlike in {@link readLines}, a
- * half-written last line or an unknown version isn't `invalid`.
+ * Yields batches of items from a log that someone may still be writing. Unlike in
+ * {@link readLines}, a half-written last line or an unknown version isn't `invalid`.
  *
- * @param start the offset to start at, which the items' positions then count from
  * @throws {@link JsonlLogsError} `unreadable` if the file can't be read
  */
 export async function* readWholeFile(
   file: string,
   { maxLineBytes, signal }: ReadLinesOptions,
-  start?: number,
-): AsyncGenerator<Line, void> {
+): AsyncGenerator<JsonlItem[], void> {
   try {
-    for await (const item of readJsonl(openInput(file, { signal }, start), { maxLineBytes })) {
+    for await (const items of readJsonlBatches(readChunks(file), { maxLineBytes })) {
       if (signal?.aborted === true) return;
-      yield { file, ...item };
+      yield items;
     }
   } catch (error) {
     if (signal?.aborted !== true) throw readError(error, file);
   }
 }
 
-function openInput(
-  file: string,
-  { signal, stdin }: ReadLinesOptions,
-  start?: number,
-): AsyncIterable<Uint8Array> {
-  const stream =
-    file === STANDARD_INPUT ? (stdin ?? process.stdin) : createReadStream(file, { start });
+/**
+ * Reads a regular file into one reused buffer. The calls are synchronous, because for a small file,
+ * the four trips to the thread pool cost several times as much as parsing it.
+ */
+async function* readChunks(path: string): AsyncGenerator<Uint8Array> {
+  const buffer = Buffer.allocUnsafe(CHUNK_BYTES);
+  const descriptor = openSync(path, 'r');
+  try {
+    for (;;) {
+      const size = readSync(descriptor, buffer);
+      if (size === 0) return;
+      yield buffer.subarray(0, size);
+      await slices.next();
+    }
+  } finally {
+    closeSync(descriptor);
+  }
+}
+
+function openInput(file: string, { signal, stdin }: ReadLinesOptions): AsyncIterable<Uint8Array> {
+  const stream = file === STANDARD_INPUT ? (stdin ?? process.stdin) : createReadStream(file);
   return signal === undefined ? stream : addAbortSignal(signal, stream);
 }
 

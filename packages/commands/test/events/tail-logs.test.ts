@@ -11,7 +11,7 @@ import type { WireEvent } from '@aepkit/envelope';
 import { buildEvent, buildSession, tempDir } from '@aepkit/testkit';
 import { lines } from '@aepkit/testkit/commands';
 import { needs } from '@aepkit/testkit/system';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 
 import { aepIn } from '../support.js';
 
@@ -65,6 +65,17 @@ describe('aep tail FILE', () => {
     appendFileSync(log, text(events).slice(-20));
     const second = await tail('--state', home.file('state'));
     expect(ids(first.stdout + second.stdout)).toEqual(idsOf(events));
+  });
+
+  it('tail --lines reports the invalid lines after its first Event, with their numbers in the file', async () => {
+    await using home = await tempDir();
+    const log = home.file('s.jsonl');
+    const events = buildSession(4);
+    writeFileSync(log, `x\n${text(events.slice(0, 3))}x\n${text(events.slice(3))}`);
+    const args = ['tail', '--no-follow', '--json', '--lines', '2', log];
+    const { stdout, stderr } = await aepIn(home.path).run(args);
+    expect(ids(stdout)).toEqual(idsOf(events.slice(2)));
+    expect(lines(stderr)).toEqual([expect.stringContaining(`${log}:5: invalid`), '1 invalid line']);
   });
 
   const STORE = 'postgres://app:tiger42@db/events';
@@ -293,6 +304,18 @@ describe('aep tail FILE', () => {
 });
 
 describe('aep tail FOLDER', () => {
+  it('tail --no-follow lets the event loop run, so that Ctrl-C ends a long folder early', async () => {
+    await using home = await tempDir();
+    mkdirSync(home.file('logs'));
+    for (let i = 0; i < 20; i++) writeFileSync(home.file(`logs/${i}.jsonl`), text(buildSession(1)));
+    let now = performance.now();
+    const clock = vi.spyOn(performance, 'now').mockImplementation(() => (now += 1));
+    onTestFinished(() => clock.mockRestore());
+    const tail = aepIn(home.path).start(['tail', '--no-follow', '--json', home.file('logs')]);
+    await tail.output(/\n/);
+    expect(lines((await tail.stop('SIGINT')).stdout).length).toBeLessThan(20);
+  });
+
   it('tail --state follows all logs in the folder, also new ones, and the next run continues in each', async () => {
     await using home = await tempDir();
     const aep = aepIn(home.path);
