@@ -30,6 +30,7 @@ export interface Host {
 
 /** How many topics `sayOnce` remembers. Beyond that, a message can appear twice. */
 const MAX_REPORTED = 1000;
+const MAX_BATCH_CHARS = 32_768;
 
 /** A command's view of the outside world, for one run. */
 export class Context {
@@ -44,6 +45,7 @@ export class Context {
   readonly #interruption = new AbortController();
   readonly #interrupt = (): void => this.#interruption.abort();
   #progress = '';
+  #batch = '';
 
   constructor(host: Host, local?: LocalServer) {
     this.host = host;
@@ -98,11 +100,31 @@ export class Context {
   async print(lines: string | readonly string[], signal?: AbortSignal): Promise<void> {
     const all = typeof lines === 'string' ? [lines] : lines;
     const text = all.map((line) => `${line}\n`).join('');
+    this.flush();
     if (!this.stdout.write(text)) await once(this.stdout, 'drain', { signal });
+  }
+
+  /**
+   * Like {@link print}, but lines share one write until the program next waits for something. Call
+   * {@link flush} after the last one.
+   */
+  async printBatched(line: string): Promise<void> {
+    if (this.#batch === '') process.nextTick(() => this.flush());
+    this.#batch += `${line}\n`;
+    if (this.#batch.length >= MAX_BATCH_CHARS) this.flush();
+    if (this.stdout.writableNeedDrain) await once(this.stdout, 'drain');
+  }
+
+  /** Writes the lines that {@link printBatched} holds. */
+  flush(): void {
+    const text = this.#batch;
+    this.#batch = '';
+    if (text !== '') this.stdout.write(text);
   }
 
   /** Writes a human-readable line to standard error, with control characters escaped. */
   say(text: string): void {
+    this.flush();
     this.showProgress('');
     this.stderr.write(`${escapeText(text)}\n`);
   }

@@ -4,11 +4,14 @@ import { styleText } from 'node:util';
 // Events are untrusted and terminals act on control characters, so we escape C0, DEL, C1, line and
 // paragraph separators, bidi controls, and invisible characters that could disguise a word. Emoji
 // joiners are kept.
-const UNSAFE =
-  /[\u0000-\u001f\u007f-\u009f\u00ad\u061c\u180e\u200b\u200e\u200f\u2028-\u202e\u2060-\u206f\ufeff\ufff9-\ufffb\ud800-\udfff\u{e0000}-\u{e007f}]/gu;
+const UNSAFE_UNITS =
+  /[\u0000-\u001f\u007f-\u009f\u00ad\u061c\u180e\u200b\u200e\u200f\u2028-\u202e\u2060-\u206f\ufeff\ufff9-\ufffb\ud800-\udfff]/;
+/** Skips whole surrogate pairs, except for tags. That makes it several times slower. */
+const UNSAFE = new RegExp(`${UNSAFE_UNITS.source}|[\\u{e0000}-\\u{e007f}]`, 'gu');
 
 /** Escapes control and invisible characters, so that text is safe to print in a terminal. */
 export function escapeText(text: string): string {
+  if (!UNSAFE_UNITS.test(text)) return text;
   return text.replace(UNSAFE, (char) => {
     const code = char.codePointAt(0) ?? 0;
     if (code > 0xffff) return `\\u{${code.toString(16)}}`;
@@ -18,8 +21,10 @@ export function escapeText(text: string): string {
   });
 }
 
-/** Text that takes one column for each code unit. */
-const PLAIN = /^[ -~…]*$/;
+/** Whether a text is safe to print, and takes one column for each code unit. */
+export function isPlain(text: string): boolean {
+  return /^[ -~…]*$/.test(text);
+}
 
 type Measure = (text: string) => number;
 let measure: Measure | undefined;
@@ -29,7 +34,7 @@ const unitWidths = new Map<string, number>();
 
 /** Returns the number of columns that a string takes in a terminal. */
 export function stringWidth(text: string): number {
-  if (PLAIN.test(text)) return text.length;
+  if (isPlain(text)) return text.length;
   // Loading the library takes longer than starting Node, and most commands do not need it.
   measure ??= (createRequire(import.meta.url)('string-width') as { default: Measure }).default;
   return measure(text);
@@ -45,7 +50,7 @@ function graphemeWidth(grapheme: string): number {
 
 /** Truncates a string to a number of columns with an ellipsis, never splitting a character. */
 export function clip(text: string, columns: number): string {
-  if (PLAIN.test(text.slice(0, columns + 1))) {
+  if (isPlain(text.slice(0, columns + 1))) {
     return text.length <= columns ? text : `${text.slice(0, Math.max(0, columns - 1))}…`;
   }
   // Color codes take no room, which only shows when the text is measured as a whole.

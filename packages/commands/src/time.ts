@@ -6,7 +6,7 @@ const MONTHS = ['Jan', 'Feb', 'Mar', 'Apr', 'May', 'Jun', 'Jul', 'Aug', 'Sep', '
 /** `08:00` at the end of a text, with optional seconds and zone. */
 const CLOCK = /(?:^|T|,? )(\d\d:\d\d)(:\d\d(?:\.\d+)?)?(Z|[+-]\d\d:\d\d)?$/i;
 
-const twoDigits = (value: number): string => String(value).padStart(2, '0');
+const twoDigits = (value: number): string => (value < 10 ? `0${value}` : String(value));
 
 function formatDay(date: Date): string {
   const year = String(date.getFullYear()).padStart(4, '0');
@@ -14,7 +14,7 @@ function formatDay(date: Date): string {
 }
 
 function formatClock(date: Date): string {
-  return [date.getHours(), date.getMinutes(), date.getSeconds()].map(twoDigits).join(':');
+  return `${twoDigits(date.getHours())}:${twoDigits(date.getMinutes())}:${twoDigits(date.getSeconds())}`;
 }
 
 function formatOffset(date: Date): string {
@@ -32,8 +32,17 @@ export function formatTime(ms: number, now?: number): string {
   // Setting an ambiguous local time selects its first occurrence.
   const isRepeat = new Date(ms).setHours(date.getHours()) !== date.getTime();
   const clock = formatClock(date) + (isRepeat ? formatOffset(date) : '');
-  const day = formatDay(date);
-  return now !== undefined && day === formatDay(new Date(now)) ? clock : `${day} ${clock}`;
+  return now !== undefined && isSameDay(date, new Date(now))
+    ? clock
+    : `${formatDay(date)} ${clock}`;
+}
+
+function isSameDay(a: Date, b: Date): boolean {
+  return (
+    a.getDate() === b.getDate() &&
+    a.getMonth() === b.getMonth() &&
+    a.getFullYear() === b.getFullYear()
+  );
 }
 
 /**

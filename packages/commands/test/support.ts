@@ -1,5 +1,6 @@
 import { startRelay } from '@aepkit/relay';
 import { RELAY } from '@aepkit/relay/internal';
+import { vi } from 'vitest';
 
 import {
   Context,
@@ -8,7 +9,7 @@ import {
   protocolCommands,
   runProgram,
 } from '../src/index.js';
-import { startInProcess, type TestHostOptions } from '../src/testing.js';
+import { createTestHost, startInProcess, type TestHostOptions } from '../src/testing.js';
 
 const PROGRAM: Program = {
   commands: {
@@ -33,6 +34,14 @@ export function aepIn(home: string) {
     run: (args: readonly string[], options?: TestHostOptions) =>
       start(args, { input: '', ...options }).exit,
   };
+}
+
+/** Runs a command, and returns how often it wrote to standard output. */
+export async function countWrites(args: readonly string[]): Promise<number> {
+  const host = createTestHost();
+  const write = vi.spyOn(host.stdout, 'write');
+  await runProgram(new Context(host), PROGRAM, args);
+  return write.mock.calls.length;
 }
 
 /** Starts a relay that shows full content to local readers. */

@@ -1,8 +1,8 @@
 // One Event as a line of `aep tail`: time, session, type, subject, content and details.
-import { type AepEvent, severityOf } from '@aepkit/envelope';
-import { isObject } from '@aepkit/utils';
+import { type AepEvent, severityOf, type WireEvent } from '@aepkit/envelope';
+import { isObject, parseExactJson } from '@aepkit/utils';
 
-import { clip, escapeText, paint, stringWidth } from '../terminal.js';
+import { clip, escapeText, isPlain, paint, stringWidth } from '../terminal.js';
 import { formatTime } from '../time.js';
 
 /** Content gets this much room even if the line wraps, since a session id can fill half of it. */
@@ -16,8 +16,6 @@ const MAX_PREFIX_CHARS = 64;
 
 /** Members that only wrap the content: a call's arguments and result, and usage by model. */
 const WRAPPER = /^(?:(?:args|result)(?:_redacted)?|models)$/;
-/** Fields that most Events of their type have, and that rarely tell a reader anything. */
-const ROUTINE = /^(?:duration_ms=|chars=|status=success$|trigger=user$)/;
 const ID_NAME = /^(?:tool\.call_id|message_id)$|_digest$/;
 /** A word that starts with a UUID, a ULID or a similar run, as in `ses_d5553d6d1ffeE0Kh`. */
 const ID_SHAPE = /^(?:[a-z]+_)?(?:[\da-f]{8}-[\da-f]{4}-|(?=(?:[a-z]*\d){3})[a-z\d]{16})[\w.-]*$/i;
@@ -44,6 +42,16 @@ interface Field {
 
 const fieldText = ({ name, value }: Field): string => `${name}=${value}`;
 
+/** Returns the Event with the long ids in its payload intact, which `JSON.parse` has rounded. */
+export function exactEvent({ event, json }: WireEvent): AepEvent {
+  return hasUnsafeNumber(event.data) ? (parseExactJson(json) as AepEvent) : event;
+}
+
+function hasUnsafeNumber(value: unknown): boolean {
+  if (typeof value === 'number') return Math.abs(value) > Number.MAX_SAFE_INTEGER;
+  return typeof value === 'object' && value !== null && Object.values(value).some(hasUnsafeNumber);
+}
+
 /**
  * Formats an Event on one line. A terminal's line is cut to fit, but a pipe's is whole, so that
  * `grep` finds all of its text. In a terminal, the session stands out unless it's `lastSession`.
@@ -57,8 +65,10 @@ export function tailLine(
   const time = formatEventTime(event.time);
   const session = escapeText(event.session ?? event.agent);
   if (output.isTTY !== true) {
-    const fields = [...content, ...details].map(fieldText);
-    return [time, session, event.type, ...title, ...fields].join(' ');
+    let line = `${time} ${session} ${event.type}`;
+    for (const word of title) line += ` ${word}`;
+    for (const { name, value } of [...content, ...details]) line += ` ${name}=${value}`;
+    return line;
   }
 
   const padding = ' '.repeat(Math.max(0, TYPE_COLUMNS - event.type.length));
@@ -99,6 +109,13 @@ function typeColor(event: AepEvent): keyof typeof paint {
   return BOOKKEEPING.test(type) ? 'dim' : SEVERITY_COLORS[severityOf(event)];
 }
 
+/** Whether most Events of the type have this field, so that it rarely tells a reader anything. */
+function isRoutine({ name, value }: Field): boolean {
+  if (name === 'status') return value === 'success';
+  if (name === 'trigger') return value === 'user';
+  return name === 'duration_ms' || name === 'chars';
+}
+
 /** Separates what people read from the details that they only look up, with ids at the very end. */
 function splitPayload({ type, subject = '', data = {} }: AepEvent) {
   // In an app's own Event, an order's number or a list of items may be the whole point.
@@ -111,45 +128,48 @@ function splitPayload({ type, subject = '', data = {} }: AepEvent) {
   const ids: Field[] = [];
   function add(field: Field, isList: boolean): void {
     if (ID_NAME.test(field.name) || looksLikeId(field.value)) ids.push(field);
-    else if ((isList && !isCustom) || ROUTINE.test(fieldText(field))) routine.push(field);
+    else if ((isList && !isCustom) || isRoutine(field)) routine.push(field);
     else if (field.name !== 'tool.name' || field.value !== title[0]) content.push(field);
   }
 
   for (const [member, value] of Object.entries(data)) {
-    const name = member.replace('_redacted', '');
     if (!WRAPPER.test(member)) {
-      for (const field of flatten(member, value)) add(field, Array.isArray(value));
-    } else if (name === member || !Object.hasOwn(data, name)) {
-      // A redacted copy is skipped if the original is there.
-      for (const field of flatten(name, [value])) content.push(field);
+      flatten(member, value, (field) => add(field, Array.isArray(value)));
+      continue;
     }
+    const name = member.replace('_redacted', '');
+    // A redacted copy is skipped if the original is there.
+    if (name !== member && Object.hasOwn(data, name)) continue;
+    flatten(isObject(value) ? '' : name, value, (field) => content.push(field));
   }
-  if (title.length === 0 && !isMessageId) ids.push(...flatten('subject', subject));
+  if (title.length === 0 && !isMessageId) flatten('subject', subject, (field) => ids.push(field));
   const details = [...routine, ...ids];
   return BOOKKEEPING.test(type)
     ? { title, content: [], details: [...content, ...details] }
     : { title, content, details };
 }
 
-/** Returns the scalars that aren't empty. Objects in a list don't repeat the name of the list. */
-function flatten(name: string, value: unknown): Field[] {
+/** Reports the scalars that aren't empty. Objects in a list don't repeat the name of the list. */
+function flatten(name: string, value: unknown, onField: (field: Field) => void): void {
   const parent = name.length > MAX_PREFIX_CHARS ? `${name.slice(0, MAX_PREFIX_CHARS)}…` : name;
   if (Array.isArray(value)) {
-    const words = value.filter((item) => typeof item !== 'object');
-    const nested: unknown[] = value.filter((item) => typeof item === 'object');
-    return [words.join(' '), ...nested].flatMap((item) =>
-      flatten(isObject(item) ? '' : parent, item),
-    );
-  }
-  if (isObject(value)) {
+    flatten(parent, value.filter((item) => typeof item !== 'object').join(' '), onField);
+    for (const item of value) {
+      if (typeof item === 'object') flatten(isObject(item) ? '' : parent, item, onField);
+    }
+  } else if (isObject(value)) {
     const prefix = parent && `${parent}.`;
-    return Object.entries(value).flatMap(([member, item]) => flatten(prefix + member, item));
+    for (const [member, item] of Object.entries(value)) flatten(prefix + member, item, onField);
+  } else {
+    const line = toOneLine(String((value as string | number | boolean | null) ?? ''));
+    if (line !== '') onField({ name: escapeText(name), value: line });
   }
-  const text = String((value as string | number | boolean | null) ?? '')
-    .replace(COLOR_CODE, '')
-    .trim();
-  const line = text.replace(/\r?\n/g, '\\n').replaceAll('\t', '\\t');
-  return line === '' ? [] : [{ name: escapeText(name), value: escapeText(line) }];
+}
+
+function toOneLine(text: string): string {
+  if (isPlain(text)) return text.trim();
+  const trimmed = text.replace(COLOR_CODE, '').trim();
+  return escapeText(trimmed.replace(/\r?\n/g, '\\n').replaceAll('\t', '\\t'));
 }
 
 /** Dims names, line breaks and flags that are off. `text` is the fields' text, or its start. */

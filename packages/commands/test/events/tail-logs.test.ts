@@ -13,7 +13,7 @@ import { lines } from '@aepkit/testkit/commands';
 import { needs } from '@aepkit/testkit/system';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 
-import { aepIn } from '../support.js';
+import { aepIn, countWrites } from '../support.js';
 
 const text = (events: readonly WireEvent[]): string =>
   events.map(({ json }) => `${json}\n`).join('');
@@ -76,6 +76,22 @@ describe('aep tail FILE', () => {
     const { stdout, stderr } = await aepIn(home.path).run(args);
     expect(ids(stdout)).toEqual(idsOf(events.slice(2)));
     expect(lines(stderr)).toEqual([expect.stringContaining(`${log}:5: invalid`), '1 invalid line']);
+  });
+
+  it('tail shows all the digits of a long id, however deep it is', async () => {
+    await using home = await tempDir();
+    const event = buildEvent({ type: 'x.shop.order.paid', data: { items: [{ id: 0 }] } });
+    const input = JSON.stringify(event).replace('"id":0', '"id":-9007199254740993');
+    const { stdout } = await aepIn(home.path).run(['tail', '-'], { input });
+    expect(stdout).toContain(' id=-9007199254740993');
+  });
+
+  it('tail writes many Events at once, but each on its own if it saves its position', async () => {
+    await using home = await tempDir();
+    writeFileSync(home.file('s.jsonl'), text(buildSession(20)));
+    const count = (...flags: string[]) =>
+      countWrites(['tail', '--no-follow', ...flags, home.file('s.jsonl')]);
+    expect([await count(), await count('--state', home.file('state'))]).toEqual([1, 20]);
   });
 
   const STORE = 'postgres://app:tiger42@db/events';

@@ -1,10 +1,16 @@
+import { once } from 'node:events';
 import { readdirSync, writeFileSync } from 'node:fs';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
 
+import { runProducer, SubscriptionProducer } from '@aepkit/subscription-model';
+import { encodeEventMessage } from '@aepkit/subscription-model/internal';
+import { webSocketAcceptor } from '@aepkit/subscription-model/websocket';
 import { buildSession, buildWire, type TempDir, tempDir } from '@aepkit/testkit';
 import { lines, silentServer } from '@aepkit/testkit/commands';
 import { afterAll, describe, expect, it } from 'vitest';
 
-import { aepIn, startEndpoint } from '../support.js';
+import { aepIn, countWrites, startEndpoint } from '../support.js';
 
 describe('tail --no-follow without Events to show', () => {
   /** Returns the messages of `tail`, by default in a terminal. */
@@ -148,4 +154,21 @@ describe.each(['an endpoint', 'a log'])('tail --since and --until, on %s', async
   ])('tail rejects %s', async (flags) => {
     expect(await tail(flags)).toMatchObject({ code: 2, stdout: '' });
   });
+});
+
+it('tail --delivery writes each Event on its own, since it acknowledges it next', async () => {
+  const producer = new SubscriptionProducer({ source: 'test' });
+  for (const wire of buildSession(20)) producer.publish(encodeEventMessage(wire));
+  const accept = webSocketAcceptor();
+  await using server = createServer().on('upgrade', (request, socket, head) => {
+    accept(
+      request,
+      socket,
+      head,
+      (duplex) => void runProducer(producer, duplex, { transport: 'websocket' }),
+    );
+  });
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+  expect(await countWrites(['tail', '--no-follow', '--delivery', 'at_least_once', url])).toBe(20);
 });
