@@ -1,5 +1,5 @@
 import { parseEvent, type WireEvent } from '@aepkit/envelope';
-import { type EncodedText, textOf, weightOf } from '@aepkit/envelope/internal';
+import { detach, weightOf } from '@aepkit/envelope/internal';
 import { jsonWeight } from '@aepkit/utils';
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
@@ -150,7 +150,7 @@ it('an Event weighs as much in its bytes as decoded', () => {
 it('a detached Event no longer depends on its buffer', () => {
   const bytes = Buffer.from(withData('{"a":1}'));
   const wire = new EventBytes(bytes).parse(0, bytes.length);
-  (textOf(wire) as EncodedText).detach();
+  detach(wire);
   bytes.fill(0);
   expect(wire.json).toBe(withData('{"a":1}'));
 });

@@ -39,6 +39,7 @@ export { consumerQueries } from './queries.js';
 export {
   type Attributes,
   attributesOf,
+  detach,
   type EncodedText,
   seal,
   sealedCopy,

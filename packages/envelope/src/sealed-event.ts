@@ -14,7 +14,7 @@ export interface EncodedText {
   toString(): string;
   /** Returns the number of bytes that it has written. */
   copyTo(target: Uint8Array, offset: number): number;
-  /** Stops keeping a larger buffer in memory. Call it on an Event that has to wait. */
+  /** Stops keeping a larger buffer in memory. */
   detach(): void;
 }
 
@@ -48,8 +48,10 @@ export class SealedEvent implements WireEvent {
     },
   };
 
-  // Without this, `console.log` would only show `[Getter/Setter]`.
   static {
+    // A strict comparison with `{ event, json }` goes by the constructor.
+    Object.defineProperty(this.prototype, 'constructor', { value: Object });
+    // Without this, `console.log` would only show `[Getter/Setter]`.
     Object.defineProperty(this.prototype, Symbol.for('nodejs.util.inspect.custom'), {
       value(this: SealedEvent): object {
         return Object.assign({}, this);
@@ -123,6 +125,12 @@ export function attributesOf(wire: WireEvent): Attributes {
 /** Returns an Event's `json`, or its bytes if nobody has needed them as a string yet. */
 export function textOf(wire: WireEvent): string | EncodedText {
   return SealedEvent.textOf(wire);
+}
+
+/** Keeps an Event that has to wait from holding on to the whole buffer that it arrived in. */
+export function detach(wire: WireEvent): void {
+  const text = textOf(wire);
+  if (typeof text !== 'string') text.detach();
 }
 
 /** Estimates what it costs to hold an Event once it's parsed, in bytes. */

@@ -17,6 +17,7 @@ const KINDS = [
 
 it.each(KINDS)('a sealed Event that is %s can be spread, cloned and printed', (_, create) => {
   const plain = parseEvent(LINE);
+  expect(create()).toStrictEqual(plain);
   expect({ ...create() }).toStrictEqual(plain);
   expect(structuredClone(create())).toStrictEqual(plain);
   expect(JSON.stringify(create())).toBe(JSON.stringify(plain));

@@ -9,7 +9,7 @@ import {
   severityOf,
   type WireEvent,
 } from '@aepkit/envelope';
-import { attributesOf, headOf, textOf, weightOf } from '@aepkit/envelope/internal';
+import { attributesOf, detach, headOf, textOf, weightOf } from '@aepkit/envelope/internal';
 
 import type { Admission } from './event-log.js';
 
@@ -51,7 +51,7 @@ export class SharedDelivery implements Delivery {
     if (this.#bytes !== undefined) return this.#bytes;
     const wire = this.original ?? this.wire;
     const text = wire.received ?? textOf(wire);
-    if (typeof text !== 'string') text.detach();
+    detach(wire);
     this.#bytes = Math.max(byteLengthOf(text), weightOf(wire)) + DELIVERY_OVERHEAD_BYTES;
     return this.#bytes;
   }

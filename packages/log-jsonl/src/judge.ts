@@ -5,6 +5,7 @@ import type { Admission, Original, Sender } from '@aepkit/hub';
 import { findWrittenSessions, sessionTakenError } from '@aepkit/hub/durable';
 import { defined, groupBy } from '@aepkit/utils';
 
+import { concat } from './concat.js';
 import { keyOfEvent, keyOfSession, type Row } from './index-part.js';
 import type { Head, LogIndex, Place } from './log-index.js';
 import { hashIdentity } from './recent-ids.js';
@@ -21,7 +22,9 @@ type Judge = (batch: Submission) => Admission[] | Error;
 
 /** Looks up what a group of batches refers to. Pass each of them to the result, in order. */
 export async function createJudge(index: LogIndex, group: readonly Submission[]): Promise<Judge> {
-  const all = listEvents(group);
+  // Taken once, since an Event gets new attributes if a user's code reads it in the meantime.
+  const attributes = new Map(group.map((batch) => [batch, batch.events.map(attributesOf)]));
+  const all = concat([...attributes.values()]);
   const sessions = listSessions(all);
   const heads = await index.loadHeads(sessions);
   const resent = await findResent(index, all, heads);
@@ -34,20 +37,15 @@ export async function createJudge(index: LogIndex, group: readonly Submission[])
     if (event.seq !== undefined) claims.set(event.session, sender);
     return 'admitted';
   };
-  return ({ events, sender }) => {
+  return (batch) => {
+    const { events, sender } = batch;
     const { name } = sender;
     const taken = findWrittenSessions(events, sender).filter(
       (session) => (claims.get(session) ?? heads.get(session)?.owner ?? name) !== name,
     );
     if (taken.length > 0) return sessionTakenError(taken, events);
-    return events.map((wire) => admit(attributesOf(wire), name));
+    return (attributes.get(batch) ?? []).map((event) => admit(event, name));
   };
-}
-
-function listEvents(group: readonly Submission[]): Attributes[] {
-  const all: Attributes[] = [];
-  for (const { events } of group) for (const wire of events) all.push(attributesOf(wire));
-  return all;
 }
 
 function listSessions(events: readonly Attributes[]): Set<string> {

@@ -1,6 +1,6 @@
 // The files hold everything, in log order. A replay that names sessions, types or severities reads
 // only their lines, which the index finds.
-import { attributesOf, lowestPositions, textOf } from '@aepkit/envelope/internal';
+import { attributesOf, detach, lowestPositions, textOf } from '@aepkit/envelope/internal';
 import type { LogOffset, Replayed, ReplayFrom, ReplayHint } from '@aepkit/hub';
 import { evictedError } from '@aepkit/hub/durable';
 import { wantsSession } from '@aepkit/replay-buffer/internal';
@@ -190,10 +190,9 @@ async function readPage(
       const offset = batch.end - batch.events.length + index + 1;
       if (offset <= after || offset > end) continue;
       steps.push({ type: 'event', wire, offset });
-      const text = textOf(wire);
       // A page mustn't keep a much larger block in memory.
-      if (block.size > 2 * pageLength && typeof text !== 'string') text.detach();
-      length += text.length;
+      if (block.size > 2 * pageLength) detach(wire);
+      length += textOf(wire).length;
       if (length >= pageLength) return { steps, end: offset };
     }
   }

@@ -2,12 +2,9 @@ import { constants, type FileHandle, open, stat } from 'node:fs/promises';
 import { dirname } from 'node:path';
 
 import { after, backgroundTimers } from '@aepkit/utils';
-import { orMissing, syncFolder } from '@aepkit/utils/files';
+import { syncFolder } from '@aepkit/utils/files';
 
-/**
- * A check costs as much as a write. Deleting the file between two checks has the same effect as
- * deleting it at the second.
- */
+/** A check costs as much as a write, so a busy log doesn't make one for each commit. */
 const CHECK_INTERVAL_MS = 100;
 
 export interface SegmentWriterOptions {
@@ -26,6 +23,7 @@ export class SegmentWriter {
    */
   readonly #writeFlushes: boolean;
   #file: FileHandle | undefined;
+  #inode = 0;
   #checkedAt = -Infinity;
   /** Set while there are writes that no flush has started for. */
   #cancelFlush: (() => void) | undefined;
@@ -38,16 +36,13 @@ export class SegmentWriter {
   }
 
   /** Resolves once the bytes are flushed, or if `fsync` is a number, once the system has them. */
-  async write(bytes: Buffer, position: number): Promise<void> {
+  async write(bytes: Buffer): Promise<void> {
     const { fsync } = this.#options;
     // Otherwise, a disk that can't keep up would put ever more Events at risk.
     if (fsync !== 'always') await this.#flushing;
     const file = this.#file ?? (await this.#create());
-    if (position > 0 && performance.now() - this.#checkedAt >= CHECK_INTERVAL_MS) {
-      await this.#check(position);
-    }
     for (let done = 0; done < bytes.length;) {
-      const { bytesWritten } = await file.write(bytes, done, bytes.length - done, position + done);
+      const { bytesWritten } = await file.write(bytes, done, bytes.length - done);
       if (bytesWritten === 0) throw new Error(`${this.#path} takes no more bytes`);
       done += bytesWritten;
     }
@@ -59,6 +54,17 @@ export class SegmentWriter {
     }
   }
 
+  get isCheckDue(): boolean {
+    return performance.now() - this.#checkedAt >= CHECK_INTERVAL_MS;
+  }
+
+  /** Writes still succeed after another program has deleted, replaced or truncated the file. */
+  async isIntact(size: number): Promise<boolean> {
+    const stats = await stat(this.#path).catch(() => undefined);
+    this.#checkedAt = performance.now();
+    return stats?.ino === this.#inode && stats.size === size;
+  }
+
   /** Flushes what's left, and closes the file. Never rejects. */
   async close(): Promise<void> {
     if (this.#cancelFlush !== undefined) this.#flushInBackground();
@@ -67,18 +73,12 @@ export class SegmentWriter {
   }
 
   async #create(): Promise<FileHandle> {
-    const { O_WRONLY, O_CREAT, O_EXCL, O_DSYNC } = constants;
-    const flags = O_WRONLY | O_CREAT | O_EXCL | (this.#writeFlushes ? O_DSYNC : 0);
+    const { O_WRONLY, O_CREAT, O_EXCL, O_APPEND, O_DSYNC } = constants;
+    const flags = O_WRONLY | O_CREAT | O_EXCL | O_APPEND | (this.#writeFlushes ? O_DSYNC : 0);
     this.#file = await open(this.#path, flags, 0o600);
+    this.#inode = (await this.#file.stat()).ino;
     await syncFolder(dirname(this.#path));
     return this.#file;
-  }
-
-  /** Writes would still succeed after the file has been deleted, moved or truncated. */
-  async #check(size: number): Promise<void> {
-    const stats = await orMissing(stat(this.#path));
-    if (stats?.size !== size) throw new Error(`another program has changed ${this.#path}`);
-    this.#checkedAt = performance.now();
   }
 
   #flushInBackground(): void {

@@ -1,8 +1,10 @@
+import { sealedCopy } from '@aepkit/envelope/internal';
 import type { Replayed, ReplayHint } from '@aepkit/hub';
 import { expect, it, vi } from 'vitest';
 
 import type { FileLog } from '../src/index.js';
 import * as recentIds from '../src/recent-ids.js';
+import { Segments } from '../src/segments.js';
 import { event, padded, range, read, readAll, setup } from './support.js';
 
 it('among the latest Events, a reused id is a duplicate anywhere, also after a restart', async () => {
@@ -25,6 +27,18 @@ it('Events whose hashes collide are told apart, within a commit and across commi
   expect(admissions).toEqual(['admitted', 'admitted', 'duplicate']);
   expect(await log.append([event(2), event(0, { seq: 9 })])).toEqual(['admitted', 'duplicate']);
   expect(await read(log)).toEqual([0, 1, 2]);
+});
+
+it('a resend is a duplicate even if someone reads it while its commit is being judged', async () => {
+  const log = await (await setup()).open();
+  await log.append([event(0)]);
+  const resend = sealedCopy(event(0));
+  using readLines = vi.spyOn(Segments.prototype, 'readLines');
+  readLines.mockImplementationOnce(function (this: Segments, ...request) {
+    expect(resend.event.id).toBe('e0');
+    return this.readLines(...request);
+  });
+  expect(await log.append([resend])).toEqual(['duplicate']);
 });
 
 it('the ring finds exactly its newest entries, however often it has wrapped around', () => {

@@ -1,4 +1,4 @@
-import { readFileSync, rmSync, truncateSync } from 'node:fs';
+import { copyFileSync, readFileSync, renameSync, rmSync, truncateSync } from 'node:fs';
 import type { FileHandle } from 'node:fs/promises';
 
 import { fakeClock } from '@aepkit/testkit/fake-clock';
@@ -15,7 +15,7 @@ it('on a Mac, each write is followed by a flush, which also empties the cache of
   Object.defineProperty(process, 'platform', { value: platform });
   onTestFinished(() => writer.close());
   using datasync = vi.spyOn(await fileMethods(), 'datasync');
-  await writer.write(Buffer.from('line\n'), 0);
+  await writer.write(Buffer.from('line\n'));
   expect([datasync.mock.calls.length, readFileSync(path, 'utf8')]).toEqual([1, 'line\n']);
 });
 
@@ -24,29 +24,47 @@ it('a short write is continued where it stopped', async () => {
   const log = await open();
   using write = vi.spyOn(await fileMethods(), 'write');
   write.mockImplementationOnce(function (this: FileHandle, ...request: unknown[]) {
-    const [bytes, offset, , position] = request as [Buffer, number, number, number];
-    return this.write(bytes, offset, 10, position);
+    const [bytes, offset] = request as [Buffer, number];
+    return this.write(bytes, offset, 10);
   } as never);
   await log.append([event(0), event(1)]);
   await log.close();
   expect(await read(await open())).toEqual([0, 1]);
 });
 
-it.each([rmSync, truncateSync])(
-  'after %o on the open file, Events go to a new one',
-  async (change) => {
-    const clock = fakeClock();
-    const { open, files } = await setup();
-    const log = await open({ onError: vi.fn() });
-    await log.append([event(0)]);
-    change(files()[0]!);
-    await clock.advance(100);
-    await expect(log.append([event(1)])).rejects.toMatchObject({ code: 'unavailable' });
-    expect(await log.append([event(1)])).toEqual(['admitted']);
-    await log.close();
-    expect(await read(await open({ onError: vi.fn() }))).toEqual(['gap', 1]);
-  },
-);
+function replace(path: string): void {
+  copyFileSync(path, `${path}.new`);
+  renameSync(`${path}.new`, path);
+}
+
+it.each([
+  ['deleted', rmSync, ['gap', 2]],
+  ['truncated', truncateSync, ['gap', 2]],
+  ['replaced', replace, [0, 1, 2]],
+])('once the open file has been %s, Events go to a new one', async (_, change, kept) => {
+  const clock = fakeClock();
+  const { open, files } = await setup();
+  const onError = vi.fn();
+  const log = await open({ onError });
+  await log.append([event(0), event(1)]);
+  change(files()[0]!);
+  await clock.advance(100);
+  expect(await log.append([event(2)])).toEqual(['admitted']);
+  expect(onError.mock.calls).toMatchObject([[{ code: 'corrupt' }]]);
+  await log.close();
+  expect(await read(await open({ onError }))).toEqual(kept);
+});
+
+it('an Event that follows a truncation before the next check is still in the file', async () => {
+  fakeClock();
+  const { open, files } = await setup();
+  const log = await open();
+  await log.append([event(0)]);
+  truncateSync(files()[0]!);
+  await log.append([event(1)]);
+  await log.close();
+  expect(await read(await open())).toEqual(['gap', 1]);
+});
 
 it('a commit leaves nothing of a larger one before it in the file', async () => {
   const log = await (await setup()).open();
