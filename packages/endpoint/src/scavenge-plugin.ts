@@ -37,8 +37,12 @@ export function createScavengePlugin(): Plugin {
   });
 }
 
-/** The flag only affects new contexts, so no global `gc` appears in ours. */
 function exposeCollector(): Collect {
+  // Each young collection asks whether a full one is due. By default, that's whenever the old part
+  // has less room than the young part's size, which is nearly always in a heap as small as ours.
+  setFlagsFromString('--incremental-marking-soft-trigger=50');
+  setFlagsFromString('--incremental-marking-hard-trigger=90');
+  // This flag only affects new contexts, so no global `gc` appears in ours.
   setFlagsFromString('--expose-gc');
   const collect = runInNewContext('gc') as Collect;
   setFlagsFromString('--no-expose-gc');
