@@ -10,16 +10,15 @@ import { readJsonlBatches } from './read-jsonl.js';
 const STEP_BYTES = 4 * CHUNK_BYTES;
 
 /**
- * Finds the Events that `last` asks for. Returns the offset to read on from, and those of them that
- * come before it.
+ * Finds the Events that `last` asks for, before the line that starts at `offset`. Returns the
+ * offset to read on from, and those of them that come before it.
  */
 export async function findLastEvents(
   file: FileHandle,
-  size: number,
+  offset: number,
   { last, maxLineBytes, signal }: FollowSettings,
 ): Promise<{ events: JsonlItem[]; offset: number }> {
   const { count = 0, matches } = last ?? {};
-  const offset = await lastLineStart(file, size);
   const events: JsonlItem[] = [];
   let hasProblems = false;
   for (let end = offset; end > 0 && events.length < count && signal?.aborted !== true;) {

@@ -92,22 +92,29 @@ export class Tail {
       await this.seek(from.offset, from.line);
       return from.offset <= this.stats.size && from.check === this.position().check;
     }
-    const size = Number(this.stats.size);
-    if (from === 'last') {
-      const { events, offset } = await findLastEvents(this.#file, size, this.#settings);
-      this.#lastEvents = events;
-      await this.seek(offset);
-    } else {
-      await this.seek(from === 'end' ? await lastLineStart(this.#file, size) : 0);
-    }
+    const isAtEnd = from === 'end' || from === 'last';
+    await this.seek(isAtEnd ? await lastLineStart(this.#file, Number(this.stats.size)) : 0);
+    if (from === 'last') await this.#goBackToLastEvents();
     return true;
+  }
+
+  async #goBackToLastEvents(): Promise<void> {
+    const { events, offset } = await findLastEvents(this.#file, this.#offset, this.#settings);
+    // With a filter, that can take long. If the file was truncated meanwhile, `read` must find out.
+    if (!(await this.#hasWindow(this.#delivered))) return;
+    this.#lastEvents = events;
+    if (offset < this.#offset) await this.seek(offset);
+  }
+
+  async #hasWindow({ offset, window }: Delivered): Promise<boolean> {
+    return window.equals(await readRange(this.#file, offset - window.length, offset));
   }
 
   /** If this file is unread and starts as a copy of `previous`, skips what that has delivered. */
   async continueFrom(previous: Tail): Promise<void> {
-    const { offset, line, window } = previous.#delivered;
+    const { offset, line } = previous.#delivered;
     if (offset === 0 || this.#offset > 0) return;
-    if (!window.equals(await readRange(this.#file, offset - window.length, offset))) return;
+    if (!(await this.#hasWindow(previous.#delivered))) return;
     await this.seek(offset, line);
     previous.isContinued = true;
   }

@@ -117,4 +117,20 @@ describe('the last Events of a file', () => {
       expect(faults.open).toBe(0);
     },
   );
+
+  it.each([
+    ['valid lines', ''],
+    ['an invalid line', 'x\n'],
+  ])('a file of %s that is truncated during the search is read from its start', async (_, end) => {
+    await using dir = await tempDir();
+    const path = dir.file('a.jsonl');
+    writeFileSync(path, `${LONG_LOG}${line('a')}\n${end}`);
+    const matches = ({ event }: WireEvent): boolean => {
+      if (event.id === 'e3999') writeFileSync(path, `${line('y')}\n${line('z')}\n`);
+      return event.id.length === 1;
+    };
+    const items = await readLast(path, 2, matches);
+    expect(items.map(({ type }) => type)).toEqual(['opened', 'truncated', 'event', 'event']);
+    expect(ids(items)).toEqual(['y', 'z']);
+  });
 });
