@@ -1,7 +1,8 @@
 import type { Change } from '@aepkit/model/activity';
 
 import type { Database } from './database.js';
-import { ROW_TABLES } from './schema.js';
+import { dropSavepoints } from './savepoints.js';
+import { ROW_TABLES, type RowTable } from './schema.js';
 
 /** All rows of one kind have the same columns, so their statement is built only once. */
 const INSERTS = new Map<Change['kind'], { sql: string; names: readonly string[] }>();
@@ -10,6 +11,11 @@ export function clearDerived(db: Database, session: number): void {
   db.run('DELETE FROM activities WHERE session = ?', session);
   db.run('DELETE FROM outdated WHERE session = ?', session);
   for (const table of ROW_TABLES) db.run(`DELETE FROM ${table} WHERE sessionId = ?`, session);
+  dropSavepoints(db, session);
+}
+
+export function tableOf({ kind }: Change): RowTable {
+  return kind === 'correction' ? 'calls' : `${kind}s`;
 }
 
 /**

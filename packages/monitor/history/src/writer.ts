@@ -12,6 +12,7 @@ import type { Database } from './database.js';
 import { deriveCommit, type SessionEvent } from './derive.js';
 import { type Failure, toFailure } from './errors.js';
 import type { HistoryOptions } from './options.js';
+import { savepointsOf } from './savepoints.js';
 import { NO_SOURCE, readState } from './schema.js';
 import { type Session, SessionCache } from './session-cache.js';
 
@@ -109,6 +110,7 @@ export class Writer {
     this.#path = path;
     this.#sessions = new SessionCache(db);
     this.offset = readState(db).offset;
+    savepointsOf(db);
     // A history has to open on a full disk, or nothing could be deleted from it.
     ignoreErrors(() => ensureId(db));
   }
