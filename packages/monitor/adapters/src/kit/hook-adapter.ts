@@ -122,9 +122,12 @@ export class HookAdapter {
     this.#sessions = new BoundedMap(maxSessions);
   }
 
-  /** Whether a session is in memory. If not, restore it before its next call. */
+  /**
+   * Whether a session is in memory. If not, restore it before its next call. Asking counts as a
+   * use, so that restoring another session doesn't evict this one just before its call.
+   */
   knows(session: string): boolean {
-    return this.#sessions.has(session);
+    return this.#sessions.touch(session) !== undefined;
   }
 
   /**

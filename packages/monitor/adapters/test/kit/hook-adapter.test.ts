@@ -289,6 +289,14 @@ describe('a restored session', () => {
     adapter.forget('a');
     expect(adapter.knows('a')).toBe(false);
   });
+
+  it('restoring a session does not evict one that is about to get a call', async () => {
+    const adapter = testAdapter({ maxSessions: 2 });
+    for (const session_id of ['a', 'b']) adapter.handle({ session_id, hook_event_name: 'Start' });
+    expect(adapter.knows('a')).toBe(true);
+    await adapter.restore('c', []);
+    expect(['a', 'b'].map((session) => adapter.knows(session))).toEqual([true, false]);
+  });
 });
 
 describe('a definition', () => {
