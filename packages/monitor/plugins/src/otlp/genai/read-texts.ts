@@ -37,9 +37,12 @@ export function findString(attributes: JsonObject, meaning: Meaning): string | u
   return isNonEmptyString(value) ? value : undefined;
 }
 
+/** Most texts aren't JSON, and a `SyntaxError` with its stack costs far more than this test. */
+const MAY_BE_JSON = /^\s*(?:[[{"]|(?:true|false|-?\d[\d.eE+-]*)\s*$)/;
+
 /** Parses JSON embedded in a string. Any other value passes through. */
 export function parseEmbedded(value: JsonValue | undefined): JsonValue | undefined {
-  if (typeof value !== 'string') return value;
+  if (typeof value !== 'string' || !MAY_BE_JSON.test(value)) return value;
   const parsed = ignoreErrors(() => parseOtlpJson(value));
   return parsed ?? value;
 }
