@@ -1,7 +1,10 @@
+import { isDeepStrictEqual } from 'node:util';
+
 import { type Principal, senderOf } from '@aepkit/access';
 import { type Host, type IgnoredInput, RouteError } from '@aepkit/plugin';
-import { BoundedMap, delay, systemTimers } from '@aepkit/utils';
+import { BoundedMap, delay, groupAdjacent, groupBy, serial, systemTimers } from '@aepkit/utils';
 import { errorCode } from '@aepkit/utils/files';
+import { Slices } from '@aepkit/utils/slices';
 
 import type { TraceSteps } from '../live/index.js';
 import {
@@ -17,6 +20,15 @@ const POLL_INTERVAL_MS = 250;
 const BACKOFF_MS = 5000;
 const WARN_EVERY_MS = 60_000;
 const MAX_REPORTED_TURNS = 1000;
+/**
+ * Sessions that are stored at the same time share commits, which cost far more than a turn. They
+ * also add up on the event loop, and must all fit in their adapter's memory.
+ */
+const MAX_ROUND_STEPS = 500;
+const MAX_ROUND_SESSIONS = 50;
+
+/** A turn without the steps that would count tokens again, and the trace that it's from. */
+type DueTurn = TraceTurn & Pick<DueTrace<Principal>, 'caller' | 'isComplete'>;
 
 export type Explanation = Pick<IgnoredInput, 'reason' | 'remedy'>;
 
@@ -26,6 +38,8 @@ const ABANDONED_TURN: Explanation = {
     "The rest may appear as a separate turn. Check that all of the agent's spans are sent, and spread busy agents over more monitors.",
 };
 
+const SKIPPED_TURN: Explanation = { reason: 'skipped: hooks or a log report the same session' };
+
 /** Buffers spans until their trace is due, then stores its turns. */
 export class OpenTraces {
   /** How many steps were accepted but couldn't be stored. */
@@ -34,6 +48,7 @@ export class OpenTraces {
   readonly #steps: TraceSteps;
   readonly #host: Pick<Host, 'logger' | 'ignored'>;
   readonly #reportedTurns = new BoundedMap<true>(MAX_REPORTED_TURNS);
+  readonly #queue = serial();
   readonly #closing = new AbortController();
   readonly #pollLoop: Promise<void>;
   #failedAt = -Infinity;
@@ -73,62 +88,89 @@ export class OpenTraces {
     }
   }
 
-  /** Never rejects. */
+  /**
+   * Never rejects. Calls take turns, since two reads of one trace would both count its tokens if
+   * neither was stored yet.
+   */
   async #storeAll(traces: readonly DueTrace<Principal>[]): Promise<void> {
+    if (traces.length > 0) await this.#queue(() => this.#readAndStore(traces));
+  }
+
+  async #readAndStore(traces: readonly DueTrace<Principal>[]): Promise<void> {
+    const turns: DueTurn[] = [];
+    const slices = new Slices();
     for (const trace of traces) {
-      const turns = readTrace(trace.spans, trace);
-      for (const turn of turns) await this.#store(turn, trace);
-      // Without their parent, the steps of one turn can each look like a turn, so count only one.
-      const last = turns.at(-1);
-      if (trace.isAbandoned && last !== undefined) this.#report(last, trace.caller, ABANDONED_TURN);
+      await slices.next();
+      turns.push(...(await this.#readTurns(trace)));
     }
+
+    for (const sessions of splitIntoRounds(turns)) {
+      await Promise.all(sessions.map((sessionTurns) => this.#storeSession(sessionTurns)));
+    }
+  }
+
+  async #storeSession(turns: readonly DueTurn[]): Promise<void> {
+    for (const group of groupAdjacent(turns, isSameOrigin)) await this.#store(group);
+  }
+
+  async #readTurns(trace: DueTrace<Principal>): Promise<DueTurn[]> {
+    const { caller, isComplete } = trace;
+    const turns = readTrace(trace.spans, trace);
+    const dueTurns: DueTurn[] = [];
+    // The trace's earlier turns are about to be stored, so their steps count as stored too.
+    const storedSteps = new Map<string, boolean>();
+    for (const turn of turns) {
+      const isStored = async (id: string): Promise<boolean> => {
+        const result = storedSteps.get(id) ?? (await this.#steps.has(turn.agent, id, caller));
+        storedSteps.set(id, result);
+        return result;
+      };
+      try {
+        const dueTurn = { ...turn, steps: await skipCounted(turn, isStored), caller, isComplete };
+        if (await isRepeated(dueTurn, isStored)) continue;
+        dueTurns.push(dueTurn);
+        for (const { id } of dueTurn.steps) storedSteps.set(id, true);
+      } catch (error) {
+        this.#fail({ ...turn, caller, isComplete }, error);
+      }
+    }
+    // Without their parent, the steps of one turn can each look like a turn, so count only one.
+    const last = turns.at(-1);
+    if (trace.isAbandoned && last !== undefined) this.#report(last, caller, ABANDONED_TURN);
+    return dueTurns;
+  }
+
+  /** Stores turns of one session, agent and caller. */
+  async #store(turns: readonly [DueTurn, ...DueTurn[]]): Promise<void> {
+    const [{ agent, session, caller }] = turns;
+    try {
+      const steps = turns.flatMap((turn) => turn.steps);
+      const errors = await this.#steps.store({ agent, session, steps }, caller);
+      for (const turn of turns) {
+        if (errors === 'skipped') this.#report(turn, caller, SKIPPED_TURN);
+        else this.#reportRejected(turn, errors);
+      }
+    } catch (error) {
+      for (const turn of turns) this.#fail(turn, error);
+    }
+  }
+
+  /** A rejected step will be rejected again, so report it without waiting for the trace to end. */
+  #reportRejected(turn: DueTurn, errorsByStep: ReadonlyMap<string, Error>): void {
+    const errors = turn.steps.flatMap(({ id }) => errorsByStep.get(id) ?? []);
+    if (errors.length === 0) return;
+    this.#warn(turn, errors[0]);
+    this.#report(turn, turn.caller, explainLoss(errors[0]));
+    if (turn.isComplete) this.lostSteps += errors.length;
   }
 
   /** Every trace is stored again once it's complete, so only a failure then loses data. */
-  async #store(turn: TraceTurn, { caller, isComplete }: DueTrace<Principal>): Promise<void> {
-    try {
-      const steps = await this.#skipCounted(turn, caller);
-      if (await this.#isRepeated({ ...turn, steps }, caller)) return;
-      const errors = await this.#steps.store({ ...turn, steps }, caller);
-      if (errors === 'skipped') {
-        this.#report(turn, caller, { reason: 'skipped: hooks or a log report the same session' });
-        return;
-      }
-      if (errors.length === 0) return;
-      this.#warn(turn, errors[0]);
-      // A rejected step will be rejected again, so report it without waiting for the trace to end.
-      this.#report(turn, caller, explainLoss(errors[0]));
-      if (isComplete) this.lostSteps += errors.length;
-    } catch (error) {
-      this.#failedAt = performance.now();
-      this.#warn(turn, error);
-      if (!isComplete) return;
-      this.#report(turn, caller, explainLoss(error));
-      this.lostSteps += turn.steps.length;
-    }
-  }
-
-  /** Filters out the steps whose tokens were already counted through other spans. */
-  async #skipCounted({ agent, steps, countedBy }: TraceTurn, caller: Principal) {
-    const countedSteps = new Set<string>();
-    const isStored = new Map<string, boolean>();
-    for (const [step, coveringSteps] of countedBy) {
-      for (const id of coveringSteps) {
-        isStored.set(id, isStored.get(id) ?? (await this.#steps.has(agent, id, caller)));
-        if (isStored.get(id) === true) countedSteps.add(step);
-      }
-    }
-    return steps.filter(({ id }) => !countedSteps.has(id));
-  }
-
-  /** Spans that are resent after their trace has left the buffer would look like a new turn. */
-  async #isRepeated({ agent, steps, looseSteps }: TraceTurn, caller: Principal): Promise<boolean> {
-    if (looseSteps === undefined) return false;
-    const looseStepIds = new Set(looseSteps);
-    for (const { id } of steps) {
-      if (looseStepIds.has(id) && !(await this.#steps.has(agent, id, caller))) return false;
-    }
-    return true;
+  #fail(turn: DueTurn, error: unknown): void {
+    this.#failedAt = performance.now();
+    this.#warn(turn, error);
+    if (!turn.isComplete) return;
+    this.#report(turn, turn.caller, explainLoss(error));
+    this.lostSteps += turn.steps.length;
   }
 
   /** A trace is read several times, but each turn is only reported once. */
@@ -149,6 +191,48 @@ export class OpenTraces {
     this.#warnedAt = performance.now();
     this.#host.logger.warn({ agent, err: error }, 'failed to store part of a trace');
   }
+}
+
+type IsStored = (step: string) => Promise<boolean>;
+
+/** Filters out the steps whose tokens were already counted through other spans. */
+async function skipCounted({ steps, countedBy }: TraceTurn, isStored: IsStored) {
+  const countedSteps = new Set<string>();
+  for (const [step, coveringSteps] of countedBy) {
+    for (const id of coveringSteps) {
+      if (await isStored(id)) countedSteps.add(step);
+    }
+  }
+  return steps.filter(({ id }) => !countedSteps.has(id));
+}
+
+/** Spans that are resent after their trace has left the buffer would look like a new turn. */
+async function isRepeated({ steps, looseSteps }: TraceTurn, isStored: IsStored): Promise<boolean> {
+  if (looseSteps === undefined) return false;
+  const looseStepIds = new Set(looseSteps);
+  for (const { id } of steps) {
+    if (looseStepIds.has(id) && !(await isStored(id))) return false;
+  }
+  return true;
+}
+
+/** Groups turns by session, and yields the sessions to store at the same time. */
+function* splitIntoRounds(turns: readonly DueTurn[]): Generator<DueTurn[][]> {
+  const round: DueTurn[][] = [];
+  let steps = 0;
+  for (const sessionTurns of groupBy(turns, ({ session }) => session).values()) {
+    round.push(sessionTurns);
+    for (const turn of sessionTurns) steps += turn.steps.length;
+    if (steps < MAX_ROUND_STEPS && round.length < MAX_ROUND_SESSIONS) continue;
+    yield round.splice(0);
+    steps = 0;
+  }
+  yield round;
+}
+
+/** Each request has a caller of its own, and one sender's tokens can have different rights. */
+function isSameOrigin(a: DueTurn, b: DueTurn): boolean {
+  return a.agent === b.agent && isDeepStrictEqual(a.caller, b.caller);
 }
 
 function explainLoss(error: unknown): Explanation {
