@@ -36,6 +36,17 @@ export function dropSavepoints(db: Database, session: number): void {
   BY_CONNECTION.get(db)?.dropAll(session);
 }
 
+/** Runs `work` with temporary data in files. SQLite drops all savepoints' tables at the switch. */
+export function withTempFiles(db: Database, work: () => void): void {
+  db.exec('PRAGMA temp_store = FILE');
+  try {
+    work();
+  } finally {
+    BY_CONNECTION.delete(db);
+    savepointsOf(db);
+  }
+}
+
 export class Savepoints {
   readonly #db: Database;
   /** For each table, the statement that puts a savepoint's originals back. */
@@ -43,7 +54,7 @@ export class Savepoints {
 
   constructor(db: Database) {
     this.#db = db;
-    db.exec(`PRAGMA temp.page_size = ${PAGE_BYTES};
+    db.exec(`PRAGMA temp_store = MEMORY; PRAGMA temp.page_size = ${PAGE_BYTES};
       CREATE TEMP TABLE savepoints (id INTEGER PRIMARY KEY, session INTEGER, version, epoch, seq, json, ${COUNTS});
       CREATE INDEX savepoints_by_session ON savepoints (session)`);
     for (const table of ROW_TABLES) {

@@ -8,6 +8,7 @@ import { closeSync, fdatasyncSync, openSync, readSync, writeSync } from 'node:fs
 import { BUSY_TIMEOUT_MS, type Database, PAGE_BYTES } from './database.js';
 import { HistoryError } from './errors.js';
 import { fileSize } from './files.js';
+import { withTempFiles } from './savepoints.js';
 import { truncateWal } from './wal-checkpoint.js';
 
 const STEP_PAGES = 1024;
@@ -65,7 +66,7 @@ export function createScrub(db: Database, path: string): Scrub {
 
 /** The blocking fallback for files that can't be edited in place. */
 function* vacuum(db: Database, path: string): Generator<void, void, void> {
-  db.exec('PRAGMA temp_store = FILE; VACUUM; PRAGMA temp_store = MEMORY');
+  withTempFiles(db, () => db.exec('VACUUM'));
   yield* withEmptyWal(db, path, () => undefined);
 }
 

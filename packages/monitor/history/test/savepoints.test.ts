@@ -10,17 +10,20 @@ import { toBatch } from '../src/group-commit.js';
 import { migrate } from '../src/migrations.js';
 import { MAX_SAVEPOINT_BYTES } from '../src/savepoints.js';
 import { readState, ROW_TABLES } from '../src/schema.js';
+import { createScrub } from '../src/scrub.js';
 import { Writer } from '../src/writer.js';
 import { readInput } from './derived-record.js';
 import { derive } from './in-process.js';
 import { at } from './support.js';
 
 const ARRIVAL = Date.parse('2026-01-02T00:00:00Z');
+/** A value of `PRAGMA temp_store`. */
+const IN_MEMORY = 2;
 
 function open(path = ':memory:') {
   const db = new Database(path);
   if (db.value('PRAGMA user_version') === 0) migrate(db, 0);
-  db.exec('PRAGMA synchronous = OFF; PRAGMA temp_store = MEMORY');
+  db.exec('PRAGMA synchronous = OFF');
   const writer = new Writer(db, { path });
   return {
     db,
@@ -213,6 +216,28 @@ it('deleting a session drops its savepoints', () => {
   expect(store.db.value(count)).toBe(2);
   startDeletion(store.db, [1], 'request');
   expect(store.db.value(count)).toBe(0);
+});
+
+it.for(['succeeds', 'fails'])('commits go on after a VACUUM that %s', async (outcome) => {
+  await using folder = await tempDir();
+  const path = folder.file('history.db');
+  using store = open(path);
+  // A deletion can't scrub a file with this layout in place.
+  store.db.exec('PRAGMA auto_vacuum = INCREMENTAL; VACUUM; PRAGMA journal_mode = WAL');
+  store.commit([...steps(0, 4), ...steps(5, 10)]);
+  const scrub = () => [...createScrub(store.db, path)()];
+  if (outcome === 'fails') {
+    vi.spyOn(store.db, 'exec').mockImplementation((sql) => {
+      Database.prototype.exec.call(store.db, sql.replace('VACUUM', 'VACUUM missing'));
+    });
+    expect(scrub).toThrow('unknown database');
+  } else scrub();
+  store.commit([step(11)]);
+  store.commit([step(10)]);
+  expect(store.isCurrent()).toBe(true);
+  store.commit([step(4)]);
+  expect(store.dump()).toEqual(inOrder(steps(0, 12)));
+  expect(store.db.value('PRAGMA temp_store')).toBe(IN_MEMORY);
 });
 
 it('a session that is full of gaps keeps only its latest savepoints', () => {
