@@ -140,7 +140,7 @@ export class OpenTraces {
     return dueTurns;
   }
 
-  /** Stores turns of one session, agent and caller. */
+  /** Stores turns of one session, agent and caller together, or one by one if that fails. */
   async #store(turns: readonly [DueTurn, ...DueTurn[]]): Promise<void> {
     const [{ agent, session, caller }] = turns;
     try {
@@ -151,7 +151,8 @@ export class OpenTraces {
         else this.#reportRejected(turn, errors);
       }
     } catch (error) {
-      for (const turn of turns) this.#fail(turn, error);
+      if (turns.length === 1) this.#fail(turns[0], error);
+      else for (const turn of turns) await this.#store([turn]);
     }
   }
 

@@ -7,32 +7,67 @@ import type { Host } from '@aepkit/plugin';
 import { expect, it } from 'vitest';
 
 import type { TraceSteps } from '../../src/live/index.js';
-import { readSpan } from '../../src/otlp/genai.js';
+import { type AgentSpan, readSpan } from '../../src/otlp/genai.js';
 import { OpenTraces } from '../../src/otlp-ingest/open-traces.js';
 import { AGENT, buildTrace } from './support.js';
 
-it('counts tokens once if two pieces of a trace are evicted at the same time', async () => {
+const CALLER = { name: 'ann' } as Principal;
+/** A span with this folder is too large for the buffer. */
+const LARGE_FOLDER = 'x'.repeat(32 * 1024 ** 2);
+
+/** `onStore` gets the ids of each call's steps, and can make that call fail. */
+function open(onStore?: (ids: readonly string[]) => void) {
   const stored = new Set<string>();
   const steps: TraceSteps = {
     has: (_agent, id) => Promise.resolve(stored.has(id)),
     async store(session) {
       await setImmediate();
+      onStore?.(session.steps.map(({ id }) => id));
       for (const { id } of session.steps) stored.add(id);
       return new Map();
     },
   };
-  const host = { ignored: { add: () => undefined } } as unknown as Host;
-  const traces = new OpenTraces(steps, host);
+  const ignore = () => undefined;
+  const host = { ignored: { add: ignore }, logger: { warn: ignore } } as unknown as Host;
+  return {
+    traces: new OpenTraces(steps, host),
+    listStored: (hook: string) => [...stored].filter((id) => id.startsWith(`${hook} `)),
+  };
+}
+
+/** Returns turns of one session, each a trace with one span and three steps. */
+function buildTurns(length: number): AgentSpan[] {
+  const attributes = { ...AGENT, 'session.id': 's' };
+  return Array.from({ length }, () => readSpan(buildTrace('bot', { attributes })[0]!));
+}
+
+function stopOf({ traceId, spanId }: AgentSpan): string {
+  return `Stop ${traceId} ${spanId}`;
+}
+
+it('counts tokens once if two pieces of a trace are evicted at the same time', async () => {
+  const { traces, listStored } = open();
   const usage = { 'gen_ai.usage.input_tokens': 300 };
   const spans = buildTrace(
     'bot',
     { attributes: { ...AGENT, ...usage } },
     { attributes: { 'gen_ai.operation.name': 'chat', ...usage } },
   );
-  // Each piece is too large for the buffer.
-  const folder = 'x'.repeat(32 * 1024 ** 2);
-  const caller = { name: 'ann' } as Principal;
-  await Promise.all(spans.map((span) => traces.add([{ ...readSpan(span), folder }], caller)));
+  await Promise.all(
+    spans.map((span) => traces.add([{ ...readSpan(span), folder: LARGE_FOLDER }], CALLER)),
+  );
   await traces.close();
-  expect([...stored].filter((id) => id.startsWith('Usage'))).toHaveLength(1);
+  expect(listStored('Usage')).toHaveLength(1);
+});
+
+it('loses only the turn that fails, of several that are stored together', async () => {
+  const turns = buildTurns(3);
+  const stops = turns.map(stopOf);
+  const { traces, listStored } = open((ids) => {
+    if (ids.includes(stops[1]!)) throw new Error('the thread for large calls has died');
+  });
+  await traces.add(turns, CALLER);
+  await traces.close();
+  expect(listStored('Stop')).toEqual([stops[0], stops[2]]);
+  expect(traces.lostSteps).toBe(3);
 });
