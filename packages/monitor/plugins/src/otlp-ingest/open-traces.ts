@@ -217,13 +217,15 @@ async function isRepeated({ steps, looseSteps }: TraceTurn, isStored: IsStored):
   return true;
 }
 
-/** Groups turns by session, and yields the sessions to store at the same time. */
+/** Yields the turns to store at the same time, by session. A session can span several rounds. */
 function* splitIntoRounds(turns: readonly DueTurn[]): Generator<DueTurn[][]> {
   const round: DueTurn[][] = [];
   let steps = 0;
-  for (const sessionTurns of groupBy(turns, ({ session }) => session).values()) {
-    round.push(sessionTurns);
-    for (const turn of sessionTurns) steps += turn.steps.length;
+  for (const turn of [...groupBy(turns, ({ session }) => session).values()].flat()) {
+    const last = round.at(-1);
+    if (last?.[0]?.session === turn.session) last.push(turn);
+    else round.push([turn]);
+    steps += turn.steps.length;
     if (steps < MAX_ROUND_STEPS && round.length < MAX_ROUND_SESSIONS) continue;
     yield round.splice(0);
     steps = 0;

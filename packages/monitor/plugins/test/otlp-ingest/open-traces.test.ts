@@ -71,3 +71,13 @@ it('loses only the turn that fails, of several that are stored together', async 
   expect(listStored('Stop')).toEqual([stops[0], stops[2]]);
   expect(traces.lostSteps).toBe(3);
 });
+
+it('stores the backlog of one session in several rounds, in order', async () => {
+  const turns = buildTurns(400);
+  const sizes: number[] = [];
+  const { traces, listStored } = open((ids) => sizes.push(ids.length));
+  await traces.add(turns, CALLER);
+  await traces.close();
+  expect(sizes).toEqual([501, 501, 198]);
+  expect(listStored('Stop')).toEqual(turns.map(stopOf));
+});
