@@ -79,7 +79,8 @@ export class OpenTraces {
   async close(): Promise<void> {
     this.#closing.abort();
     await this.#pollLoop;
-    await this.#storeAll(this.#buffer.takeDue(Infinity));
+    // Even with an empty buffer, evicted traces may still be in the queue.
+    await this.#queue(() => this.#readAndStore(this.#buffer.takeDue(Infinity)));
   }
 
   async #poll(): Promise<void> {

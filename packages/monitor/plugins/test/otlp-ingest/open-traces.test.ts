@@ -81,3 +81,11 @@ it('stores the backlog of one session in several rounds, in order', async () => 
   expect(sizes).toEqual([501, 501, 198]);
   expect(listStored('Stop')).toEqual(turns.map(stopOf));
 });
+
+it('waits for evicted traces when it closes with an empty buffer', async () => {
+  const { traces, listStored } = open();
+  const added = traces.add([{ ...buildTurns(1)[0]!, folder: LARGE_FOLDER }], CALLER);
+  await traces.close();
+  expect(listStored('Stop')).toHaveLength(1);
+  await added;
+});
