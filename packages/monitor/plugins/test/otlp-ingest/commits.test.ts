@@ -2,6 +2,7 @@ import '@aepkit/testkit/home-guard';
 
 import type { AepEvent } from '@aepkit/envelope';
 import { HISTORY } from '@aepkit/history/storage';
+import { tempDir } from '@aepkit/testkit';
 import { expect, it, onTestFinished, vi } from 'vitest';
 
 import type { Span } from '../../src/otlp/index.js';
@@ -47,4 +48,29 @@ it('lets the turns of different sessions share commits', async () => {
   const sessions = Map.groupBy(commits.flat(), ({ session }) => session);
   const positions = [...sessions.values()].map((events) => events.map(({ seq }) => seq));
   expect(positions).toEqual(turns.map(() => [0, 1, 2, 3, 4]));
+});
+
+it("leaves no gap for a turn that predates its session's deletion", async () => {
+  await using dir = await tempDir();
+  vi.setSystemTime(Date.now());
+  onTestFinished(() => void vi.useRealTimers());
+  const start = () => startIngest({ data: dir.path });
+  {
+    await using monitor = await start();
+    await send(monitor, buildTurn('s'));
+  }
+  {
+    await using monitor = await start();
+    await send(monitor, buildTurn('s'));
+    await monitor.service(HISTORY)!.delete([1]);
+    // The history takes the time of the deletion from the real clock.
+    const startMs = vi.getRealSystemTime() + 1000;
+    await send(
+      monitor,
+      buildTurn('s').map((span) => ({ ...span, startMs, endMs: startMs })),
+    );
+  }
+  await using monitor = await start();
+  const events = monitor.service(HISTORY)!.events();
+  expect(await Array.fromAsync(events, ({ event }) => event.seq)).toEqual([5, 6, 7, 8]);
 });
