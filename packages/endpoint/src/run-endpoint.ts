@@ -9,7 +9,7 @@ import type { DestinationStream, Logger } from 'pino';
 import { loadConfiguration } from './configuration.js';
 import type { EndpointOptions } from './definition.js';
 import { findRestartKeys } from './reloaded-settings.js';
-import { createScavengePlugin } from './scavenge-plugin.js';
+import { createGcPlugin } from './gc-plugin.js';
 import { type Endpoint, startConfigured } from './start-endpoint.js';
 import { formatForTerminal } from './terminal-log.js';
 
@@ -42,7 +42,7 @@ export interface RunOptions extends Omit<EndpointOptions, 'logger'> {
 export async function runEndpoint(options: RunOptions): Promise<number> {
   const stopRequest = Promise.withResolvers<undefined>();
   const stopPlugin = createStopPlugin(() => stopRequest.resolve(undefined));
-  const plugins = [...options.plugins, stopPlugin, createScavengePlugin()];
+  const plugins = [...options.plugins, stopPlugin, createGcPlugin()];
   const configuration = await loadConfiguration({ ...options, plugins });
   const { role, name = role, settings, sources } = configuration;
   const isQuiet = process.stderr.isTTY && options.greet !== undefined;

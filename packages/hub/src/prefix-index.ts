@@ -9,6 +9,7 @@ export function sessionKeys(session: string): string[] {
 
 /** Returns the `sessionKeys` other than the session's own name. */
 export function enclosingKeys(session: string): string[] {
+  if (!session.includes('/')) return [];
   return sessionKeys(session).filter((key) => key !== session);
 }
 

@@ -1,3 +1,5 @@
+// Tunes V8's garbage collector for a log that leaves Events in their requests' bytes, as the file
+// log does. The heap is then small, and much of the garbage is buffers, which lie outside it.
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 
@@ -6,30 +8,28 @@ import { definePlugin, type Plugin } from '@aepkit/plugin';
 
 /** Each byte has been in two buffers by then, and V8 starts a full collection after 64 MiB. */
 const INTERVAL_BYTES = 4_194_304;
+/** Smaller Events fill the heap as fast as their buffers, so V8 collects in time by itself. */
+const MIN_EVENT_BYTES = 2048;
 
 type Collect = (options: { readonly type: 'minor' }) => void;
 
-/**
- * Frees the buffers of finished requests. They lie outside the heap, so V8 would let over 100 MB of
- * them pile up, and then collect the whole heap, which takes far longer than only its young part.
- * Use it only in a process of our own.
- */
-export function createScavengePlugin(): Plugin {
+/** It changes flags of the whole process, so don't use it in someone else's. */
+export function createGcPlugin(): Plugin {
   return definePlugin({
-    name: 'scavenge',
+    name: 'gc',
     setup(host) {
       let collect: Collect | undefined;
       let bytes = 0;
       const close = host.store.events.onCommit(({ events }) => {
         for (const wire of events) {
           const text = textOf(wire);
-          // A decoded Event fills the heap, so V8 collects in time by itself.
-          if (typeof text !== 'string') bytes += text.length;
+          if (typeof text === 'string') continue;
+          collect ??= tuneCollector();
+          if (text.length >= MIN_EVENT_BYTES) bytes += text.length;
         }
-        if (bytes < INTERVAL_BYTES) return;
+        if (collect === undefined || bytes < INTERVAL_BYTES) return;
         bytes = 0;
-        collect ??= exposeCollector();
-        // By then, this commit's requests have been answered.
+        // Otherwise over 100 MB would pile up, and then V8 would collect the whole heap.
         setImmediate(collect, { type: 'minor' });
       });
       return { close };
@@ -37,11 +37,13 @@ export function createScavengePlugin(): Plugin {
   });
 }
 
-function exposeCollector(): Collect {
-  // Each young collection asks whether a full one is due. By default, that's whenever the old part
-  // has less room than the young part's size, which is nearly always in a heap as small as ours.
+function tuneCollector(): Collect {
+  // By default, a full collection is due whenever the heap's old part has less room than its young
+  // part takes, which is nearly always here.
   setFlagsFromString('--incremental-marking-soft-trigger=50');
   setFlagsFromString('--incremental-marking-hard-trigger=90');
+  // A request outlives a collection while it waits for the disk, but it's never long-lived.
+  setFlagsFromString('--no-allocation-site-pretenuring');
   // This flag only affects new contexts, so no global `gc` appears in ours.
   setFlagsFromString('--expose-gc');
   const collect = runInNewContext('gc') as Collect;
