@@ -35,7 +35,8 @@ export interface RunOptions extends Omit<EndpointOptions, 'logger'> {
  * exit code. A second signal exits immediately, and SIGHUP reloads the settings without closing
  * streams. Logs go to stderr, as plain text on a terminal and as JSON lines elsewhere.
  *
- * Replaces the global `Request` and `Response` with the lighter ones from `@hono/node-server`.
+ * Replaces the global `Request` and `Response` with the lighter ones from `@hono/node-server`. With
+ * the file log, it also tunes V8's garbage collector.
  *
  * @throws the same errors as `startEndpoint`
  */

@@ -49,7 +49,7 @@ export class SealedEvent implements WireEvent {
   };
 
   static {
-    // A strict comparison with `{ event, json }` goes by the constructor.
+    // Vitest and Node 24 go by this when they compare an item strictly with `{ event, json }`.
     Object.defineProperty(this.prototype, 'constructor', { value: Object });
     // Without this, `console.log` would only show `[Getter/Setter]`.
     Object.defineProperty(this.prototype, Symbol.for('nodejs.util.inspect.custom'), {

@@ -23,7 +23,6 @@ export class SegmentWriter {
    */
   readonly #writeFlushes: boolean;
   #file: FileHandle | undefined;
-  #inode = 0;
   #checkedAt = -Infinity;
   /** Set while there are writes that no flush has started for. */
   #cancelFlush: (() => void) | undefined;
@@ -60,9 +59,12 @@ export class SegmentWriter {
 
   /** Writes still succeed after another program has deleted, replaced or truncated the file. */
   async isIntact(size: number): Promise<boolean> {
-    const stats = await stat(this.#path).catch(() => undefined);
+    // On FAT, a file's id changes with its first write, and on NTFS it can exceed 2^53.
+    const options = { bigint: true } as const;
+    const reads = Promise.all([this.#file?.stat(options), stat(this.#path, options)]);
+    const [own, atPath] = await reads.catch(() => []);
     this.#checkedAt = performance.now();
-    return stats?.ino === this.#inode && stats.size === size;
+    return atPath?.size === BigInt(size) && atPath.ino === own?.ino;
   }
 
   /** Flushes what's left, and closes the file. Never rejects. */
@@ -76,7 +78,6 @@ export class SegmentWriter {
     const { O_WRONLY, O_CREAT, O_EXCL, O_APPEND, O_DSYNC } = constants;
     const flags = O_WRONLY | O_CREAT | O_EXCL | O_APPEND | (this.#writeFlushes ? O_DSYNC : 0);
     this.#file = await open(this.#path, flags, 0o600);
-    this.#inode = (await this.#file.stat()).ino;
     await syncFolder(dirname(this.#path));
     return this.#file;
   }

@@ -55,6 +55,30 @@ it.each([
   expect(await read(await open({ onError }))).toEqual(kept);
 });
 
+it('a file that was replaced since the last check is reported when it closes', async () => {
+  fakeClock();
+  const { open, files } = await setup();
+  const onError = vi.fn();
+  const log = await open({ onError });
+  await log.append([event(0)]);
+  replace(files()[0]!);
+  await log.close();
+  expect(onError.mock.calls).toMatchObject([[{ code: 'corrupt' }]]);
+});
+
+it('a file that nobody touches passes every check', async () => {
+  const clock = fakeClock();
+  const { open, files } = await setup();
+  const onError = vi.fn();
+  const log = await open({ onError });
+  for (const seq of [0, 1, 2]) {
+    await log.append([event(seq)]);
+    await clock.advance(100);
+  }
+  await log.close();
+  expect([files().length, onError.mock.calls]).toEqual([1, []]);
+});
+
 it('an Event that follows a truncation before the next check is still in the file', async () => {
   fakeClock();
   const { open, files } = await setup();
