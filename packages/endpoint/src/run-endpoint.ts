@@ -8,8 +8,8 @@ import type { DestinationStream, Logger } from 'pino';
 
 import { loadConfiguration } from './configuration.js';
 import type { EndpointOptions } from './definition.js';
-import { findRestartKeys } from './reloaded-settings.js';
 import { createGcPlugin } from './gc-plugin.js';
+import { findRestartKeys } from './reloaded-settings.js';
 import { type Endpoint, startConfigured } from './start-endpoint.js';
 import { formatForTerminal } from './terminal-log.js';
 

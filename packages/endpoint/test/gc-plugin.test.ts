@@ -28,7 +28,7 @@ it.each([
     replaceBuiltins(v8, { setFlagsFromString });
     replaceBuiltins(vm, { runInNewContext: () => collect });
     const onCommit = vi.fn<(listener: (batch: Pick<CommittedBatch, 'events'>) => void) => void>();
-    await createGcPlugin().setup({ store: { events: { onCommit } } } as never, {}, {});
+    await createGcPlugin().setup?.({ store: { events: { onCommit } } } as never, {} as never, {});
 
     const [commit] = onCommit.mock.lastCall!;
     for (let round = 0; round < rounds; round += 1) commit({ events: Array(100).fill(wire) });

@@ -62,9 +62,9 @@ export class SegmentWriter {
     // On FAT, a file's id changes with its first write, and on NTFS it can exceed 2^53.
     const options = { bigint: true } as const;
     const reads = Promise.all([this.#file?.stat(options), stat(this.#path, options)]);
-    const [own, atPath] = await reads.catch(() => []);
+    const [own, atPath] = await reads.catch((): undefined[] => []);
     this.#checkedAt = performance.now();
-    return atPath?.size === BigInt(size) && atPath.ino === own?.ino;
+    return own !== undefined && atPath?.ino === own.ino && own.size === BigInt(size);
   }
 
   /** Flushes what's left, and closes the file. Never rejects. */
