@@ -1,5 +1,4 @@
 import { promises } from 'node:fs';
-import type { FileHandle } from 'node:fs/promises';
 
 import { integer } from '@aepkit/config';
 import { checkConfiguration } from '@aepkit/endpoint';
@@ -7,7 +6,7 @@ import { memoryLog } from '@aepkit/hub';
 import { chooseLimit } from '@aepkit/hub/durable';
 import { definePlugin, type LogOptions } from '@aepkit/plugin';
 import { buildSession, tempDir, watchLogger } from '@aepkit/testkit';
-import { replaceBuiltins } from '@aepkit/testkit/system';
+import { replaceBuiltins, replaceFlushes } from '@aepkit/testkit/system';
 import { expect, it, vi } from 'vitest';
 
 import { COLLECTOR } from '../src/collector.js';
@@ -71,10 +70,10 @@ it.each([
   [{ synchronous: 'normal' }, 202],
 ] as const)("with %j, an Event that can't be flushed gets %d", async (settings, status) => {
   await using dir = await tempDir();
+  const flush = vi.fn(() => Promise.resolve());
+  await replaceFlushes(flush);
   const { url } = await start({ data: dir.path, ...settings });
-  await using file = await promises.open(import.meta.filename);
-  using datasync = vi.spyOn(Object.getPrototypeOf(file) as FileHandle, 'datasync');
-  datasync.mockRejectedValue(new Error('I/O error'));
+  flush.mockRejectedValueOnce(new Error('I/O error'));
   expect(await post(url, buildSession(1))).toBe(status);
 });
 

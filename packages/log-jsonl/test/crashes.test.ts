@@ -9,9 +9,10 @@ import {
 import { basename, join } from 'node:path';
 
 import { fakeClock } from '@aepkit/testkit/fake-clock';
+import { replaceFlushes } from '@aepkit/testkit/system';
 import { describe, expect, it, vi } from 'vitest';
 
-import { event, padded, range, read, readAll, replaceFlushes, sender, setup } from './support.js';
+import { event, padded, range, read, readAll, sender, setup } from './support.js';
 
 /** A store that knows how much of each file has been flushed. */
 async function setupDisk() {

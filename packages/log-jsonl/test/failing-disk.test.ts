@@ -1,12 +1,12 @@
 import { fstatSync, promises, statSync } from 'node:fs';
 
 import { fakeClock } from '@aepkit/testkit/fake-clock';
-import { needs, replaceBuiltins } from '@aepkit/testkit/system';
+import { needs, replaceBuiltins, replaceFlushes } from '@aepkit/testkit/system';
 import { withResolvers } from '@aepkit/utils';
 import { expect, it } from 'vitest';
 
 import type { FileLogOptions } from '../src/index.js';
-import { event, padded, range, read, replaceFlushes, setup } from './support.js';
+import { event, padded, range, read, setup } from './support.js';
 
 const REFUSED = { code: 'unavailable', advice: expect.stringMatching(/^the disk is full. Free/) };
 

@@ -1,11 +1,10 @@
-import { constants, promises, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
+import { readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { type FileHandle, open as openFile } from 'node:fs/promises';
 import { join } from 'node:path';
 
 import type { Replayed, Sender } from '@aepkit/hub';
 import { replayRemaining } from '@aepkit/hub/internal';
 import { buildWire, tempDir } from '@aepkit/testkit';
-import { replaceBuiltins } from '@aepkit/testkit/system';
 import { onTestFinished, vi } from 'vitest';
 
 import { type FileLog, type FileLogOptions, openFileLog } from '../src/index.js';
@@ -69,30 +68,4 @@ export async function fileMethods(): Promise<FileHandle> {
   const file = await openFile(import.meta.filename);
   await file.close();
   return Object.getPrototypeOf(file) as FileHandle;
-}
-
-/** Replaces every flush, including the one that's part of each write with `O_DSYNC`. */
-export async function replaceFlushes(flush: (file: FileHandle) => Promise<void>) {
-  const methods = await fileMethods();
-  for (const name of ['sync', 'datasync'] as const) {
-    const spy = vi.spyOn(methods, name).mockImplementation(function (this: FileHandle) {
-      return flush(this);
-    });
-    onTestFinished(() => spy.mockRestore());
-  }
-  const { open } = promises;
-  replaceBuiltins(promises, {
-    async open(...args: Parameters<typeof open>) {
-      const file = await open(...args);
-      if ((Number(args[1]) & constants.O_DSYNC) === 0) return file;
-      const write = file.write.bind(file);
-      return Object.assign(file, {
-        async write(...request: Parameters<typeof write>) {
-          const result = await write(...request);
-          await flush(file);
-          return result;
-        },
-      });
-    },
-  });
 }
