@@ -39,6 +39,8 @@ it.each(['its hook folder', 'AEP_URL'])(
       const result = await aep.run(['hook', 'claude-code', '--hold', '3600'], { input, env });
       expect(result).toMatchObject({ code: 0, stdout: '' });
       expect(result.stderr).toContain('failed to prove that it is your monitor');
+      // While the spool has a call, the next one joins it without asking for a proof.
+      await storyOf(url, 's', spool);
     }
 
     const types = (await storyOf(url, 's', spool)).map((line) => line.split(' ')[1]);
