@@ -1,3 +1,4 @@
+import { headOf } from '@aepkit/envelope/internal';
 import { HubError, type Policy } from '@aepkit/hub';
 import { vendorName } from '@aepkit/model/activity';
 
@@ -8,7 +9,7 @@ import { vendorName } from '@aepkit/model/activity';
 export const PROJECT_POLICY: Policy = {
   check(events, { principal }) {
     if (principal.needsProof !== true) return;
-    const index = events.findIndex(({ event }) => vendorName(event.type) === 'session.project');
+    const index = events.findIndex((wire) => vendorName(headOf(wire).type) === 'session.project');
     if (index < 0) return;
     const advice = 'this token cannot set a project. Send cwd in session.started instead';
     throw new HubError('unauthorized', advice, { index });
