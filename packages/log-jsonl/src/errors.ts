@@ -19,6 +19,10 @@ export function writeError(error: unknown): LogError {
   });
 }
 
+export function closedError(): LogError {
+  return new LogError('closed', 'the log is closed');
+}
+
 export function rethrow(error: unknown): never {
   throw toLogError(error);
 }
