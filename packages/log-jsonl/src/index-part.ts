@@ -16,6 +16,7 @@ import { serial } from '@aepkit/utils';
 
 import { Entries, type Entry, IndexFile, NONE, ROW_LENGTH, type SeqRange } from './index-file.js';
 import { hashKey, type KeyHash } from './key-filter.js';
+import type { LineRef } from './read-lines.js';
 import type { Segment, Summary } from './segment.js';
 import type { LocatedBatch, Segments } from './segments.js';
 
@@ -23,16 +24,20 @@ import type { LocatedBatch, Segments } from './segments.js';
 const VERSION = 4;
 
 /** Where an Event is. Its epoch and seq may be `NONE`. */
-export interface Row extends StoredPosition {
+export interface Row extends StoredPosition, LineRef {
   readonly part: Part;
-  readonly position: number;
-  readonly size: number;
 }
 
 export interface PartContext {
   readonly folder: string;
   readonly segments: Segments;
   readonly onError: (error: unknown) => void;
+}
+
+/** Entries, and the revision of the log file that they were made from. */
+interface Built<T = Entries | IndexFile> {
+  readonly entries: T;
+  readonly revision: number;
 }
 
 export function keyOfSession(session: string): string {
@@ -66,8 +71,10 @@ export class Part {
   readonly #context: PartContext;
   /** In memory until the part is saved. */
   #entries: Entries | IndexFile = new Entries();
+  /** The log file's revision that the entries refer to. */
+  #revision = 0;
   readonly #writes = serial();
-  #repair: Promise<Entries> | undefined;
+  #repair: Promise<Built<Entries>> | undefined;
 
   constructor(segment: Segment, context: PartContext) {
     this.segment = segment;
@@ -124,8 +131,12 @@ export class Part {
   }
 
   /** @param seqs if given, an entry without a seq in this range may be left out */
-  find(key: string, seqs?: SeqRange): Promise<Entry | undefined> {
-    return this.#lookUp((entries) => entries.find(key, seqs));
+  async find(key: string, seqs?: SeqRange): Promise<Entry | undefined> {
+    const [found] = await this.#lookUp(async (entries) => {
+      const entry = await entries.find(key, seqs);
+      return entry === undefined ? [] : [entry];
+    });
+    return found;
   }
 
   /** Returns the entries of the sessions under any of the prefixes, once each. */
@@ -143,7 +154,7 @@ export class Part {
     return this.#lookUp((entries) => entries.findStarting(starts));
   }
 
-  *rowsOf({ rows }: Entry): Generator<Row> {
+  *rowsOf({ rows, revision }: Entry): Generator<Row> {
     for (let index = 0; index < rows.length; index += ROW_LENGTH) {
       yield {
         part: this,
@@ -152,6 +163,7 @@ export class Part {
         seq: rows[index + 2] ?? NONE,
         position: rows[index + 3] ?? 0,
         size: rows[index + 4] ?? 0,
+        revision,
       };
     }
   }
@@ -174,35 +186,56 @@ export class Part {
 
   /** Moves the entries to the disk. Nothing may be added afterwards. */
   async save(): Promise<void> {
-    if (this.#entries instanceof Entries) await this.#write(this.#entries);
+    if (this.#entries instanceof Entries) {
+      await this.#write({ entries: this.#entries, revision: this.#revision });
+    }
+  }
+
+  /** Catches up with the log file after it has been replaced. Lookups carry on meanwhile. */
+  async update(): Promise<void> {
+    while (!this.isExpired && !this.#isCurrent(this.#revision)) await this.#rebuild();
   }
 
   remove(): Promise<void> {
     return this.#writes(() => rm(this.#path, { force: true }).catch(this.#context.onError));
   }
 
-  async #lookUp<T>(find: (entries: Entries | IndexFile) => T | Promise<T>): Promise<T> {
+  async #lookUp(
+    find: (entries: Entries | IndexFile) => Entry[] | Promise<Entry[]>,
+    { entries, revision }: Built = { entries: this.#entries, revision: this.#revision },
+  ): Promise<Entry[]> {
     try {
-      return await find(this.#entries);
+      const found = await find(entries);
+      if (revision > 0) for (const entry of found) entry.revision = revision;
+      return found;
     } catch (error) {
-      return await find(await this.#recover(error));
+      if (entries instanceof Entries) throw error;
+      // The file may have been written again during the lookup.
+      if (entries !== this.#entries) return await this.#lookUp(find);
+      if (this.isExpired) return [];
+      if (this.#repair === undefined) this.#context.onError(error);
+      return await this.#lookUp(find, await this.#rebuild());
     }
   }
 
-  /** Rebuilds a file that couldn't be read, unless retention has deleted it. */
-  async #recover(error: unknown): Promise<Entries> {
-    if (this.isExpired) return new Entries();
-    if (this.#repair === undefined) this.#context.onError(error);
-    this.#repair ??= this.#rebuild().finally(() => {
+  #rebuild(): Promise<Built<Entries>> {
+    this.#repair ??= this.#build().finally(() => {
       this.#repair = undefined;
     });
-    return await this.#repair;
+    return this.#repair;
   }
 
-  async #rebuild(): Promise<Entries> {
-    const entries = await this.#scan();
-    await this.#write(entries);
-    return entries;
+  async #build(): Promise<Built<Entries>> {
+    const revision = this.segment.revisions.current;
+    const built = { entries: await this.#scan(), revision };
+    // A scan that overlaps with an erasure has positions from both revisions.
+    if (!this.#isCurrent(revision)) return await this.#build();
+    await this.#write(built);
+    return built;
+  }
+
+  #isCurrent(revision: number): boolean {
+    return revision === this.segment.revisions.current;
   }
 
   async #scan(): Promise<Entries> {
@@ -217,17 +250,19 @@ export class Part {
         offset = batch.end;
       }
     }
-    if (isDamaged || offset < this.end) this.segment.reportDamage();
+    if (!this.isExpired && (isDamaged || offset < this.end)) this.segment.reportDamage();
     return entries;
   }
 
-  #write({ byKey: entries }: Entries): Promise<void> {
+  #write({ entries: { byKey: entries }, revision }: Built<Entries>): Promise<void> {
     return this.#writes(async () => {
       if (this.isExpired) return;
       // The next start mustn't trust this file, since a backup may have mended the damage by then.
-      const signature = this.segment.isDamaged ? '' : this.#signature;
+      const isTrusted = !this.segment.isDamaged && this.#isCurrent(revision);
+      const signature = isTrusted ? this.#signature : '';
       const contents = { signature, summary: this.segment.summary, entries };
       this.#entries = await IndexFile.write(this.#path, contents, this.#context.onError);
+      this.#revision = revision;
     });
   }
 }

@@ -8,11 +8,11 @@ import { evictedError } from '@aepkit/hub/durable';
 import { toKey } from '@aepkit/hub/internal';
 import { BoundedMap, formatCount, formatMegabytes, groupBy } from '@aepkit/utils';
 
-import type { Extent } from './batches.js';
 import { type Entry, NONE, type SeqRange } from './index-file.js';
 import { keyOfSession, Part, type PartContext, type Row, sessionOfKey } from './index-part.js';
 import { hashKey } from './key-filter.js';
 import type { PageSizes } from './page-sizes.js';
+import { type LineRef, readLines } from './read-lines.js';
 import { hashIdentity, RecentIds } from './recent-ids.js';
 import type { Segment, Summary } from './segment.js';
 import type { LocatedBatch } from './segments.js';
@@ -40,7 +40,7 @@ export interface Found {
 }
 
 /** Where a line is. */
-export interface Place extends Extent {
+export interface Place extends LineRef {
   readonly part: Part;
 }
 
@@ -53,7 +53,7 @@ export interface ReadRow<T extends Place = Row> {
 export class LogIndex {
   /** Oldest first. Only the last one grows. */
   parts: readonly Part[] = [];
-  /** The latest Events that have a session. */
+  /** The latest Events that have a session, by their lines in their file's first revision. */
   readonly recent: RecentIds<Part>;
   /** How much of the log counts as its latest Events. */
   readonly recentBytes: number;
@@ -210,7 +210,7 @@ export class LogIndex {
   async *read<T extends Place>(rows: Iterable<T>): AsyncGenerator<readonly ReadRow<T>[]> {
     const { segments } = this.#context;
     for (const page of paginate(rows, segments.pageSizes)) {
-      const wires = await segments.readLines(page[0].part.segment, page);
+      const wires = await readLines(page[0].part.segment, page);
       yield page.map((row, line) => ({ row, wire: wires[line] }));
     }
   }

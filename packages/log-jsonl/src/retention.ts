@@ -1,6 +1,7 @@
 // Retention deletes whole files, so a file is only ever a small part of what the limits allow.
 import type { PageSizes } from './page-sizes.js';
 import type { Segment } from './segment.js';
+import { findSplitLimit } from './split.js';
 
 /** Each limit is spread over at least this many files. */
 const MIN_FILES = 8;
@@ -71,14 +72,18 @@ export class Retention {
   }
 
   /** Returns the files that a segment would have been under these limits. */
-  async planPieces(segment: Segment): Promise<PlannedPiece[]> {
+  async planPieces(segment: Segment, next?: Segment): Promise<PlannedPiece[]> {
     const { bytes, newestAt } = segment;
     if (!this.isOversize(segment)) return [{ position: 0, bytes, newestAt }];
     const pieces: { position: number; bytes: number; oldestAt: number; newestAt: number }[] = [];
+    const limit = findSplitLimit(segment.path, next?.path);
     let position = 0;
     await segment.forEachBatch(0, ({ size, time }) => {
       let piece = pieces.at(-1);
-      if (piece === undefined || this.isFull(piece.bytes, Math.abs(time - piece.oldestAt))) {
+      if (
+        piece === undefined ||
+        (position < limit && this.isFull(piece.bytes, Math.abs(time - piece.oldestAt)))
+      ) {
         piece = { position, bytes: 0, oldestAt: time, newestAt: time };
         pieces.push(piece);
       }

@@ -54,9 +54,21 @@ export async function finishSplits(folder: string): Promise<void> {
   }
 }
 
+/**
+ * Returns the position before which a file's pieces have to start, for their names to sort before
+ * the next file. That only matters to a piece that an erasure has made longer.
+ */
+export function findSplitLimit(path: string, nextPath = ''): number {
+  const isSibling = path.replace(PIECE_SUFFIX, '') === nextPath.replace(PIECE_SUFFIX, '');
+  return isSibling ? originOf(nextPath) - originOf(path) : Infinity;
+}
+
+function originOf(path: string): number {
+  return Number(PIECE_SUFFIX.exec(path)?.[1] ?? 0);
+}
+
 function piecePath(path: string, position: number): string {
-  const origin = Number(PIECE_SUFFIX.exec(path)?.[1] ?? 0);
-  const digits = String(origin + position).padStart(12, '0');
+  const digits = String(originOf(path) + position).padStart(12, '0');
   return path.replace(PIECE_SUFFIX, `.piece-${digits}.jsonl`);
 }
 

@@ -3,8 +3,8 @@ import type { Replayed, ReplayHint } from '@aepkit/hub';
 import { expect, it, vi } from 'vitest';
 
 import type { FileLog } from '../src/index.js';
+import { LogIndex } from '../src/log-index.js';
 import * as recentIds from '../src/recent-ids.js';
-import { Segments } from '../src/segments.js';
 import { event, padded, range, read, readAll, setup } from './support.js';
 
 it('among the latest Events, a reused id is a duplicate anywhere, also after a restart', async () => {
@@ -33,10 +33,10 @@ it('a resend is a duplicate even if someone reads it while its commit is being j
   const log = await (await setup()).open();
   await log.append([event(0)]);
   const resend = sealedCopy(event(0));
-  using readLines = vi.spyOn(Segments.prototype, 'readLines');
-  readLines.mockImplementationOnce(function (this: Segments, ...request) {
+  using reads = vi.spyOn(LogIndex.prototype, 'read');
+  reads.mockImplementationOnce(function (this: LogIndex, ...request) {
     expect(resend.event.id).toBe('e0');
-    return this.readLines(...request);
+    return this.read(...request);
   });
   expect(await log.append([resend])).toEqual(['duplicate']);
 });
