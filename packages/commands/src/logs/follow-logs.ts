@@ -2,7 +2,12 @@ import type { BigIntStats } from 'node:fs';
 import { realpath, stat } from 'node:fs/promises';
 import { basename, dirname, join, relative, resolve } from 'node:path';
 
-import { type FollowItem, JsonlFollowError, type ListSiblings } from '@aepkit/binding-jsonl/follow';
+import {
+  type FollowItem,
+  JsonlFollowError,
+  type JsonlPosition,
+  type ListSiblings,
+} from '@aepkit/binding-jsonl/follow';
 import { tailJsonl } from '@aepkit/binding-jsonl/internal';
 import type { JsonlItem } from '@aepkit/binding-jsonl/reader';
 import type { WireEvent } from '@aepkit/envelope';
@@ -19,6 +24,7 @@ import {
   readWholeFile,
   STANDARD_INPUT,
 } from './read-lines.js';
+import { findEnd, followByLine, isNewestStoreFile, isStoreFile } from './store-files.js';
 
 const MIN_POLL_INTERVAL_MS = 500;
 /** The poll interval is at least this many times the duration of the last scan. */
@@ -100,6 +106,10 @@ interface ReadLogOptions {
   /** Starts this many Events before the end, without reading the rest. */
   readonly last?: number;
   readonly listSiblings?: ListSiblings;
+  /** Where to begin if the log has no position. */
+  readonly start?: JsonlPosition | undefined;
+  /** Keeps its place by line number if the file is replaced. */
+  readonly byLine?: boolean;
 }
 
 /** A log in the followed folder. */
@@ -240,12 +250,15 @@ class LogsFollower {
     // The index is built after `stats`, so it's complete for any log that hasn't been replaced or
     // truncated since.
     const index = new FolderIndex();
-    for (const { path, stats } of changed) {
+    for (const [place, { path, stats }] of changed.entries()) {
       if (this.#options.signal?.aborted === true) return;
       const listSiblings: ListSiblings = async (file) =>
         hasOnlyGrown(stats, await statFile(path)) ? await index.findSiblings(file) : undefined;
       try {
-        yield* this.#readLog(path, { live: false, listSiblings });
+        const isGrowing =
+          this.#start === 'end' && isNewestStoreFile(path, changed[place + 1]?.path);
+        const start = isGrowing ? await findEnd(path, listSiblings) : undefined;
+        yield* this.#readLog(path, { live: false, listSiblings, start, byLine: isStoreFile(path) });
       } catch (error) {
         if (!(error instanceof JsonlFollowError)) throw error;
         this.#options.onNote?.(path, { type: 'unreadable', error });
@@ -303,11 +316,11 @@ class LogsFollower {
   /** Yields the Events of one log. With `live: false`, it stops at the end of the file. */
   async *#readLog(
     path: string,
-    { live, last, listSiblings }: ReadLogOptions,
+    { live, last, listSiblings, start, byLine = false }: ReadLogOptions,
   ): AsyncGenerator<WireEvent> {
     const { signal, maxLineBytes, matches } = this.#options;
     const log = relative(this.#base, path);
-    const from = this.#cursor.positions.get(log) ?? this.#start;
+    const from = this.#cursor.positions.get(log) ?? start ?? this.#start;
     const follower = tailJsonl(
       path,
       { from, live, watch: live, signal, maxLineBytes, listSiblings },
@@ -325,7 +338,10 @@ class LogsFollower {
       this.#reportedTails.set(key, true);
       return isReported;
     };
-    for await (const item of this.#cursor.track(log, follower)) {
+    for await (const item of this.#cursor.track(
+      log,
+      byLine ? followByLine(follower, from) : follower,
+    )) {
       if (isIgnored(item)) continue;
       if (item.type !== 'event') this.#options.onNote?.(path, item);
       else if (matches?.(item) !== false) yield item;

@@ -4,6 +4,8 @@ import { isObject, serial } from '@aepkit/utils';
 
 import { SaveTimer } from '../save-timer.js';
 
+export type Follower = AsyncIterable<FollowItem> & Pick<JsonlFollower, 'position'>;
+
 /** Positions keyed by log path, relative to the followed folder. */
 export type LogPositions = Readonly<Record<string, JsonlPosition>>;
 
@@ -42,7 +44,7 @@ export class LogCursor {
    * Yields a log's items. An item only counts as read once the caller asks for the next one or
    * stops iterating. Rethrows the error if a background save has failed.
    */
-  async *track(log: string, follower: JsonlFollower): AsyncGenerator<FollowItem> {
+  async *track(log: string, follower: Follower): AsyncGenerator<FollowItem> {
     const recordPosition = (): void => {
       const position = follower.position();
       if (position !== undefined) this.positions.set(log, position);
