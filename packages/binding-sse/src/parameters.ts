@@ -1,12 +1,12 @@
 import { type Interest, RouteError } from '@aepkit/binding';
-import { CURSOR, REDELIVERIES } from '@aepkit/binding/internal';
-import { defined } from '@aepkit/utils';
+import { CURSOR, PREFIXES, REDELIVERIES } from '@aepkit/binding/internal';
+import { defined, tryParseJson } from '@aepkit/utils';
 import { queryParameters } from '@aepkit/utils/http';
 
 const MAX_QUERY_CHARS = 65_536;
 const AEP_NAMES = ['filter', 'capture', 'from', 'live', 'access_token'] as const;
 
-type Name = (typeof AEP_NAMES)[number] | typeof CURSOR | typeof REDELIVERIES;
+type Name = (typeof AEP_NAMES)[number] | typeof CURSOR | typeof PREFIXES | typeof REDELIVERIES;
 
 /** The decoded query of `GET /stream` (AEP-0003 §3.3). */
 export type StreamParameters = ReadonlyMap<Name, string>;
@@ -22,14 +22,17 @@ export function readParameters({ method, url }: Request): StreamParameters {
     const detail = `The query string is longer than ${MAX_QUERY_CHARS} characters.`;
     throw new RouteError(400, 'limit-exceeded', detail);
   }
-  return queryParameters(url, [...AEP_NAMES, CURSOR, REDELIVERIES], 'invalid-filter');
+  return queryParameters(url, [...AEP_NAMES, CURSOR, PREFIXES, REDELIVERIES], 'invalid-filter');
 }
 
 /** Converts the query for a backend, which validates it. */
 export function toInterest(parameters: StreamParameters): Interest {
   const asJson = (text: string | undefined) => (text === undefined ? undefined : { text });
+  const prefixes = parameters.get(PREFIXES);
   return defined({
     filter: asJson(parameters.get('filter')),
+    // Malformed text is passed on to be refused. Dropping it would deliver too much.
+    prefixes: prefixes === undefined ? undefined : (tryParseJson(prefixes) ?? prefixes),
     capture: parameters.get('capture'),
     from: asJson(parameters.get('from')),
     cursor: parameters.get(CURSOR),

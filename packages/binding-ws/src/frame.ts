@@ -29,6 +29,8 @@ export interface SubscribeFrame {
   readonly from?: unknown;
   /** The requested capture level. */
   readonly capture?: unknown;
+  /** Our extension: a list of session prefixes. */
+  readonly 'aepkit.prefixes'?: unknown;
   /** Our extension: the cursor to resume at, or an empty string to get one. */
   readonly 'aepkit.cursor'?: string | undefined;
   /** Our extension: with a cursor, also asks for resent Events. */

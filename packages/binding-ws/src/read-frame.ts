@@ -1,5 +1,5 @@
 import type { Identity, RosterEntry } from '@aepkit/binding';
-import { CURSOR, isCursor, REDELIVERIES } from '@aepkit/binding/internal';
+import { CURSOR, isCursor, PREFIXES, REDELIVERIES } from '@aepkit/binding/internal';
 import { defined, isCount, isNonEmptyString, isObject } from '@aepkit/utils';
 
 import type { Frame } from './frame.js';
@@ -73,8 +73,8 @@ function readIdentity(identity: unknown): Identity | InvalidMessage | undefined 
 }
 
 /**
- * `filter`, `from` and `capture` are passed on unchecked, even if they are null. Dropping an
- * invalid filter or capture level would deliver too much.
+ * `filter`, `from`, `capture` and the prefixes are passed on unchecked, even if they are null.
+ * Dropping an invalid one would deliver too much.
  */
 function readSubscribe(members: Members): Frame | InvalidMessage {
   const { id, filter, from, capture } = members;
@@ -85,6 +85,7 @@ function readSubscribe(members: Members): Frame | InvalidMessage {
     filter,
     from,
     capture,
+    [PREFIXES]: members[PREFIXES],
     [CURSOR]: asString(members[CURSOR]),
     [REDELIVERIES]: asFlag(members[REDELIVERIES]),
   });

@@ -1,7 +1,7 @@
 import { setImmediate } from 'node:timers/promises';
 
 import type { Connection, Interest, RouteError } from '@aepkit/binding';
-import { CURSOR, REDELIVERIES } from '@aepkit/binding/internal';
+import { CURSOR, PREFIXES, REDELIVERIES } from '@aepkit/binding/internal';
 
 import { type Fault, isRefusal } from './errors.js';
 import type { ErrorFrame, Frame, SubscribeFrame } from './frame.js';
@@ -62,7 +62,8 @@ function route(frame: Frame, host: RequestHost): Promise<void> | undefined {
 function toInterest(frame: SubscribeFrame): Interest {
   const { filter, from, capture, [CURSOR]: cursor, [REDELIVERIES]: redeliveries } = frame;
   const asJson = (value: unknown) => (value === undefined ? undefined : { value });
-  return { filter: asJson(filter), from: asJson(from), capture, cursor, redeliveries };
+  const prefixes = frame[PREFIXES];
+  return { filter: asJson(filter), prefixes, from: asJson(from), capture, cursor, redeliveries };
 }
 
 /** Without the capability, a `roster` is ignored like any unknown frame (AEP-0003 §2). */

@@ -22,6 +22,11 @@ export interface Interest {
    */
   readonly filter?: FilterRequest | undefined;
   /**
+   * A list of session prefixes, which narrows the filter (spec/aepkit-prefixes.md).
+   * @defaultValue all sessions
+   */
+  readonly prefixes?: unknown;
+  /**
    * The capture ceiling (AEP-0003 §6.4).
    * @defaultValue Events as stored
    */

@@ -7,6 +7,7 @@ export {
   assertWebSocket,
 } from './arguments.js';
 export { assertAccepted, callbackFailure, reportFailure } from './callback-errors.js';
+export { parsePrefixes, PREFIXES, PREFIXES_SHAPE } from './prefixes.js';
 export { toStreamRequest } from './client-input.js';
 export { CURSOR, isCursor, parseTimeCursor, REDELIVERIES, timeCursor } from './cursor.js';
 export { OWNER } from './fair-budget.js';

@@ -1,3 +1,4 @@
+export { selectEvents } from './selection.js';
 export { expandSessionIds } from './session-ids.js';
 export {
   describeCause,
@@ -20,7 +21,6 @@ export {
   pastTime,
   positive,
   SINCE_FLAG,
-  toFilter,
   TOKEN_FLAG,
   UNTIL_FLAG,
   URL_FLAG,

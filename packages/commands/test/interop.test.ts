@@ -31,7 +31,7 @@ it('tail --no-follow says what to do about an endpoint without replay-all', asyn
   expect(await run(toy.url, ['tail', '--no-follow'])).toMatchObject({
     code: 1,
     stderr: expect.stringContaining(
-      'cannot replay all its Events. Select a session with --session',
+      'cannot replay all its Events. Name a whole session with --session',
     ),
   });
   expect(await run(toy.url, ['tail', '--no-follow', '--json', '--session', 's1'])).toMatchObject({

@@ -30,7 +30,11 @@ describe('the facts of an endpoint', () => {
         filters: ['attr-match'],
         replay: { buffer: 7, all: true },
         capture: ['none', 'metadata', 'redacted', 'full'],
-        experimental: { 'aepkit.cursor': {}, 'aepkit.memory': { id: expect.any(String) } },
+        experimental: {
+          'aepkit.prefixes': {},
+          'aepkit.cursor': {},
+          'aepkit.memory': { id: expect.any(String) },
+        },
       },
     });
   });
@@ -47,6 +51,7 @@ describe('the facts of an endpoint', () => {
     from = ['a', 'b'];
     expect(hub.info().capabilities.experimental).toEqual({
       from,
+      'aepkit.prefixes': {},
       'aepkit.cursor': {},
       'aepkit.memory': { id: expect.any(String) },
     });

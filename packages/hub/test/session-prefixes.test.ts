@@ -1,5 +1,6 @@
 import type { Principal } from '@aepkit/access';
 import type { WireEvent } from '@aepkit/envelope';
+import { hasSessionPrefix } from '@aepkit/envelope/internal';
 import { ReplayBuffer } from '@aepkit/replay-buffer';
 import { buildSession, buildWire } from '@aepkit/testkit';
 import { expect, it, vi } from 'vitest';
@@ -134,4 +135,33 @@ it("a command for someone else's session is refused alike, whether or not it exi
   const existing = await cancel('kimberly/1').catch(String);
   expect(existing).toContain('restricted');
   expect(await cancel('kimberly/2').catch(String)).toBe(existing);
+});
+
+it.each([
+  ['everything', EVERYTHING, ['kim/', 'kim/1'], ['kim', 'kim/1', 'kim/1/a/b/c']],
+  ['a wider prefix', KIM, ['kim/1/a', 'ada'], ['kim/1/a/b/c']],
+  ['a narrower prefix', KIM, ['org'], ['org/a/b/kim/1']],
+  ['some sessions', { ...EVERYTHING, only: { session: ['kim/1', 'ki'] } }, ['kim'], ['kim/1']],
+])('requested prefixes narrow a reader who may read %s', async (_, reader, prefixes, expected) => {
+  const { hub, replay } = setUp();
+  const live = await subscribe(hub, { prefixes }, reader);
+  await hub.ingest(eventsOf(ALL), POST);
+  const stored = await subscribe(hub, { prefixes, live: false }, reader);
+
+  expect(live.sessions()).toEqual(expected);
+  expect(stored.sessions().sort()).toEqual(expected);
+  const hinted = replay.mock.lastCall?.[2]?.sessionPrefixes ?? [''];
+  expect(ALL.filter((session) => hasSessionPrefix(session, hinted))).toEqual(
+    expect.arrayContaining(expected),
+  );
+});
+
+it.each([
+  ['unauthorized', KIM, ['kimberly']],
+  ['unauthorized', { ...EVERYTHING, only: { session: ['kimberly'] } }, ['kim']],
+  ...[null, 'kim', [], [''], ['kim', 7], ['\ud800'], Array(101).fill('kim')].map(
+    (prefixes): [string, Principal, unknown] => ['invalid-filter', EVERYTHING, prefixes],
+  ),
+])('unusable prefixes are refused as %s (%#)', async (code, reader, prefixes) => {
+  await expect(subscribe(setUp().hub, { prefixes }, reader)).rejects.toMatchObject({ code });
 });

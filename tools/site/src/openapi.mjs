@@ -107,6 +107,23 @@ const streamEvents = {
       { type: 'string' },
     ),
     {
+      name: 'aepkit.prefixes',
+      in: 'query',
+      description:
+        'Selects the sessions under these prefixes. `cust-7` covers `cust-7/a`, but not `cust-70`. This is our extension of AEP.',
+      content: {
+        'application/json': {
+          schema: {
+            type: 'array',
+            items: { type: 'string', minLength: 1 },
+            minItems: 1,
+            maxItems: 100,
+          },
+          example: ['cust-7'],
+        },
+      },
+    },
+    {
       name: 'Last-Event-ID',
       in: 'header',
       description: 'Resumes one session after the message with this `id`.',

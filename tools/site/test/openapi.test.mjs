@@ -122,6 +122,7 @@ it('a stream understands every parameter, and carries the Events that are descri
     live: '0',
     capture: 'none',
     'aepkit.cursor': '',
+    'aepkit.prefixes': '["s1"]',
   };
   const { parameters } = OPENAPI.paths['/stream'].get;
   expect(parameters.map(({ name }) => name)).toEqual([...Object.keys(query), 'Last-Event-ID']);

@@ -68,7 +68,7 @@ export function weidaTransport(target: Target): Transport {
 }
 
 /** Splices in the filter's original text, so that large numbers stay exact. */
-function encodeRequest({ filter, ...request }: StreamRequest): string {
+function encodeRequest({ filter, prefixes: _prefixes, ...request }: StreamRequest): string {
   const json = JSON.stringify(request);
   return filter === undefined ? json : `{"filter":${filter},${json.slice(1)}`;
 }

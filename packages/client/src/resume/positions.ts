@@ -21,7 +21,8 @@ export interface PositionStore {
   /**
    * Returns the last saved cursor. With this and `saveCursor`, a restart receives exactly what it
    * missed, including new sessions. Without them, `from: 'all'` repeats every Event once there are
-   * more than `maxSessions` sessions. A cursor is only valid for the filter that it came with.
+   * more than `maxSessions` sessions. A cursor is only valid for the filter and prefix that it
+   * came with.
    *
    * If none is saved yet, `since:UNIX_MILLISECONDS` lets `from: 'all'` skip what arrived before
    * that time. Earlier Events may still come (spec/aepkit-cursor.md §5).

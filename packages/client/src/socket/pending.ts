@@ -71,7 +71,7 @@ const SESSION_ATTRIBUTES = ['session', 'agent', 'source'];
  * that it needs, it gets them from a second one.
  */
 export function watchPending(options: SocketSubscribeOptions, host: Host): Feed {
-  const { onPending, from, positions, capture, filter = {} } = options;
+  const { onPending, from, positions, capture, prefix, filter = {} } = options;
   if (onPending === undefined) return {};
   const watcher = new PendingWatcher(onPending, host);
   const clauses = Object.entries(
@@ -83,7 +83,7 @@ export function watchPending(options: SocketSubscribeOptions, host: Host): Feed 
   const wider = { ...Object.fromEntries(kept), type: PENDING_TYPES };
   host
     .follow(
-      { filter: wider, from: 'all', signal: host.ended, ...(capture && { capture }) },
+      { filter: wider, prefix, from: 'all', signal: host.ended, ...(capture && { capture }) },
       watcher,
     )
     .catch((error: unknown) => host.fail(error));

@@ -20,6 +20,7 @@ const OWN_SERVER = { maxBackoffMs: 1000 };
 export interface TailRequest {
   /** JSON text of an attr-match filter. */
   readonly filter: string | undefined;
+  readonly prefix: readonly string[] | undefined;
   readonly capture?: Capture;
   readonly live?: true;
   /** In Unix milliseconds. Earlier Events may still be yielded. */
@@ -38,7 +39,7 @@ export async function* subscribe(
   endpoint: Endpoint,
   request: TailRequest,
 ): AsyncGenerator<ResumeItem> {
-  const { filter, capture, live, follow, delivery, key, positionFile, signal } = request;
+  const { filter, prefix, capture, live, follow, delivery, key, positionFile, signal } = request;
   if (delivery !== undefined) {
     yield* subscribeByModel(endpoint, request);
     return;
@@ -50,7 +51,7 @@ export async function* subscribe(
       : startAt(request.since);
   const from = live === true ? undefined : 'all';
   const client = isWeida(url) ? await connectWeida(url, key) : connect(...toTarget(endpoint));
-  const options = defined({ filter, capture, positions, from } as const);
+  const options = defined({ filter, prefix, capture, positions, from } as const);
   yield* client.subscribe({ ...options, live: follow, signal }).items();
 }
 

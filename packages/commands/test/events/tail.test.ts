@@ -172,3 +172,29 @@ it('tail --delivery writes each Event on its own, since it acknowledges it next'
   const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
   expect(await countWrites(['tail', '--no-follow', '--delivery', 'at_least_once', url])).toBe(20);
 });
+
+it.each([
+  [
+    ['--session', 'cust-7/'],
+    ['cust-7/', 'cust-7/a', 'cust-7/b'],
+  ],
+  [
+    ['--session', 'cust-70/', '--session', 'x'],
+    ['cust-70/a', 'x'],
+  ],
+  [['--filter', '{"session":"cust-7/"}'], ['cust-7/']],
+])('tail %j selects the same sessions in a server and in a log', async (flags, expected) => {
+  await using home = await tempDir();
+  await using endpoint = await startEndpoint();
+  const aep = aepIn(home.path);
+  const input = ['cust-7/', 'cust-7/a', 'cust-70/a', 'cust-7/b', 'x', 'x/1']
+    .map((session) => `${buildWire({ id: session, session, seq: 1 }).json}\n`)
+    .join('');
+  writeFileSync(home.file('log.jsonl'), input);
+  await aep.run(['emit', '-', '--url', endpoint.url], { input });
+
+  for (const source of [endpoint.url, home.file('log.jsonl'), home.path]) {
+    const { stdout } = await aep.run(['tail', source, '--no-follow', '--json', ...flags]);
+    expect(lines(stdout).map((line) => (JSON.parse(line) as { id: string }).id)).toEqual(expected);
+  }
+});

@@ -1,6 +1,6 @@
 import { type SourcePosition, sourcePositionOf } from '../delivery.js';
 import type { Exhausted } from '../event-log.js';
-import type { LiveSubscription, QueuedBatch } from '../fanout.js';
+import { coversSession, type LiveSubscription, type QueuedBatch } from '../fanout.js';
 import type { Backlog } from './backlog.js';
 import type { Notice, ReplayHost } from './contracts.js';
 
@@ -57,9 +57,7 @@ export class GapReporter {
   finish(): void {
     const { writer } = this.#host;
     for (const marker of this.#backlog?.finish() ?? []) {
-      const concerned = this.#subscriptions.filter(
-        ({ filter }) => filter.sessions?.has(marker.session) !== false,
-      );
+      const concerned = this.#subscriptions.filter((each) => coversSession(each, marker.session));
       this.#markWithoutCursors(marker, concerned);
     }
     if (this.#backlog?.hasUnmarkedLoss !== true) return;

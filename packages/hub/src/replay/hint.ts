@@ -15,6 +15,7 @@ export async function createHint(
 ): Promise<ReplayHint> {
   const [first] = subscriptions;
   const types = union(subscriptions.map(({ filter }) => toTypePrefixes(filter)));
+  const prefixes = union(subscriptions.map((subscription) => subscription.prefixes));
   let sessions = union(subscriptions.map(({ filter }) => filter.sessions));
   if (first?.senders !== undefined) {
     const own = (await log.findSessions?.(first.senders)) ?? [];
@@ -22,7 +23,7 @@ export async function createHint(
   }
   return defined({
     sessions,
-    sessionPrefixes: first?.consumer.principal.only?.sessionPrefixes,
+    sessionPrefixes: prefixes && [...prefixes],
     typePrefixes: types && [...types],
     severities: union(subscriptions.map(({ filter }) => toSeverities(filter))),
   });

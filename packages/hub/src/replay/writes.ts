@@ -1,8 +1,7 @@
 import { setImmediate } from 'node:timers/promises';
 
-import { isOutsidePrefixes } from '@aepkit/access/internal/principal';
 import type { WireEvent } from '@aepkit/envelope';
-import { attributesOf, headOf, textOf } from '@aepkit/envelope/internal';
+import { attributesOf, hasSessionPrefix, headOf, textOf } from '@aepkit/envelope/internal';
 
 import { SharedBatch, SharedDelivery } from '../delivery.js';
 import type { LogOffset } from '../event-log.js';
@@ -146,7 +145,7 @@ function eventMatcher(
   // Logs may parse Events lazily. The empty filter needs no attributes, and the usual ones need
   // only the head, if the log has one.
   const sole = soleElement(subscriptions);
-  if (sole?.filter.text === '{}' && sole.consumer.principal.only?.sessionPrefixes === undefined) {
+  if (sole?.filter.text === '{}' && sole.prefixes === undefined) {
     return () => subscriptions;
   }
   const isHeadEnough = subscriptions.every(({ filter }) =>
@@ -155,9 +154,9 @@ function eventMatcher(
   return (wire) => {
     const attributes = isHeadEnough ? headOf(wire) : attributesOf(wire);
     return subscriptions.filter(
-      ({ closed, filter, consumer }) =>
+      ({ closed, filter, prefixes }) =>
         !closed &&
-        !isOutsidePrefixes(consumer.principal, attributes.session) &&
+        (prefixes === undefined || hasSessionPrefix(attributes.session, prefixes)) &&
         filter.matches(attributes),
     );
   };

@@ -5,12 +5,11 @@ import {
   CliError,
   type Endpoint,
   EXIT,
-  expandSessionIds,
   filterCommand,
   findEndpoint,
   type FlagsOf,
   SINCE_FLAG,
-  toFilter,
+  selectEvents,
   UNTIL_FLAG,
   UsageError,
 } from '@aepkit/commands';
@@ -80,7 +79,8 @@ async function exportEvents(
   const { data, since, until, format, force = false } = flags;
   // AEP-0005 §3.3 sets the default for OTLP.
   const ceiling = flags.capture ?? (format?.startsWith('otlp-') === true ? 'metadata' : 'full');
-  const selection = { filter: toFilter(await expandSessionIds(context, flags)), since, until };
+  const { filter, isInSessions } = await selectEvents(flags, context);
+  const selection = { filter, since, until };
   const events =
     data === undefined
       ? monitorEvents(context, await findEndpoint(context, flags), selection, signal)
@@ -89,8 +89,10 @@ async function exportEvents(
   let count = 0;
   async function* batches(): AsyncGenerator<WireEvent[]> {
     const maxChars = format === undefined ? BATCH_CHARS : FORMAT_BATCH_CHARS;
-    for await (const batch of inBatches(events, maxChars, ({ json }) => json.length)) {
+    for await (const read of inBatches(events, maxChars, ({ json }) => json.length)) {
       signal.throwIfAborted();
+      const batch = read.filter(isInSessions);
+      if (batch.length === 0) continue;
       count += batch.length;
       if (target !== '-') context.showProgress(formatCount(count, 'Event'));
       yield batch.map((wire) => gateTrusted(wire, ceiling));
