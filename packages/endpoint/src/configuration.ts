@@ -29,6 +29,7 @@ import {
   readTokenFile,
   toAccessOptions,
 } from './endpoint-access.js';
+import { readSettingsStamp } from './settings-stamp.js';
 import { EndpointError, wrapErrors } from './errors.js';
 import { loadPlugins } from './load-plugins.js';
 import { createOwner, type Owner } from './owner.js';
@@ -42,6 +43,8 @@ export interface Configuration extends EndpointDefinition, Resolved<Settings> {
   readonly settings: Settings;
   readonly values: AllValues;
   readonly sources: SettingSources;
+  /** From just before the settings file was read, so that no later change goes unnoticed. */
+  readonly stamp: string;
 }
 
 /** These are taken by command-line flags. */
@@ -98,8 +101,17 @@ export async function loadConfiguration(options: EndpointOptions): Promise<Confi
   const disabled = options.plugins.filter((plugin) => !definition.plugins.includes(plugin));
   const settings = { ...lockedSettings(disabled), ...collectSettings(definition) };
   const sources = withPluginNames(options.sources ?? {});
+  const stamp = await readSettingsStamp(sources);
   const { values, origins, warnings } = loadSettings(settings, sources);
-  return { ...definition, settings, sources, values: values as AllValues, origins, warnings };
+  return {
+    ...definition,
+    settings,
+    sources,
+    stamp,
+    values: values as AllValues,
+    origins,
+    warnings,
+  };
 }
 
 /** Drops plugin objects from the `plugins` option, since the setting can only hold strings. */
