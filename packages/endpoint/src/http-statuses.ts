@@ -10,11 +10,18 @@ import { Hono } from 'hono';
 
 const STATUSES = {
   'invalid-request': 400,
+  'not-offered': 400,
+  forbidden: 403,
+  'unknown-consumer': 404,
   'method-not-allowed': 405,
+  'filter-changed': 409,
+  'too-many-consumers': 409,
+  'too-large': 413,
   'rate-limited': 429,
   'internal-error': 500,
   'not-ready': 503,
   overloaded: 503,
+  unavailable: 503,
 } as const;
 
 /** Keyed by the error codes of Node's HTTP parser. */

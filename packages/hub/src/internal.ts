@@ -1,5 +1,6 @@
 export type { SecretFilter } from './before-store.js';
 export { toBatch } from './check-batch.js';
+export { resolveCursor, toCheckpoint } from './cursors.js';
 export { BatchQueue, type PendingBatch } from './durable/batch-queue.js';
 export { findLast } from './durable/find-last.js';
 export { repeat } from './durable/lease.js';
@@ -22,7 +23,7 @@ export {
 } from './durable/replay-rules.js';
 export { formatLimit } from './durable/retention.js';
 export { withLogErrors } from './errors.js';
-export { assertLog, replayRemaining, splitCursor } from './event-log.js';
+export { assertLog, isEvicted, replayRemaining, splitCursor } from './event-log.js';
 export { FairMap, toKey } from './fair-map.js';
 export { followSessions } from './follow-log.js';
 export { OnlyInMemoryError } from './follower/losses.js';
@@ -31,4 +32,5 @@ export { enclosingKeys, PrefixIndex, prefixKey } from './prefix-index.js';
 export { MAX_TURNS } from './replay/turns.js';
 export { toRouteError } from './route-error.js';
 export { MAX_SOURCES } from './session-sources.js';
+export { toFilter } from './subscribe-request.js';
 export { subscriptionBudget, subscriptionBytes } from './subscription-budget.js';

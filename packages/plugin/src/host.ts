@@ -19,6 +19,8 @@ export interface RouteOptions {
    * @defaultValue false
    */
   readonly obeysSenders?: boolean;
+  /** @internal Admits every restricted token, for a route that reveals nothing of any session. */
+  readonly admitsRestricted?: boolean;
 }
 
 /** The endpoint, as a plugin sees it. */
@@ -132,9 +134,7 @@ export interface HostStore {
 export interface Metric {
   readonly name: string;
   readonly help: string;
-  /**
-   * Name of the label, if `read` returns an object. Callers must not be able to choose its values.
-   */
+  /** Name of the label, if `read` returns an object. Limit the number of its values. */
   readonly label?: string;
   /** Returns the value, or one for each value of `label`. `undefined` leaves the metric out. */
   read(): MetricValue | Promise<MetricValue>;

@@ -1,6 +1,8 @@
 import { weidaPlugin } from '@aepkit/binding-weida/plugin';
 
 import { httpPlugin } from '../http-plugin.js';
+import { consumersPlugin } from './consumers/index.js';
+import { erasePlugin } from './erase.js';
 import { identityPlugin } from './identity/index.js';
 import { redactPlugin } from './redact/index.js';
 import { subscriptionsPlugin } from './subscriptions/index.js';
@@ -20,6 +22,8 @@ export const PROTOCOLS = {
     // Plugins close in reverse order, and a socket's last Events still have to be redacted.
     redactPlugin,
     httpPlugin,
+    consumersPlugin,
+    erasePlugin,
     identityPlugin,
     weidaPlugin,
     subscriptionsPlugin,

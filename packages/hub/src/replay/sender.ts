@@ -5,6 +5,7 @@ import { NO_CURSOR } from '@aepkit/binding';
 import { parseTimeCursor } from '@aepkit/binding/internal';
 import { Wakeup } from '@aepkit/utils';
 
+import { resolveCursor, toCheckpoint } from '../cursors.js';
 import type { LogOffset } from '../event-log.js';
 import type { HubState } from '../hub-state.js';
 import { firstReplay, type ReplaySegment, type ReplayStart } from '../segments.js';
@@ -101,7 +102,7 @@ export class ReplaySender {
       writer.sendCursor(requester, cursor);
       return firstReplay(offset ?? 0);
     }
-    const resolved = await this.#hub.cursors.resolve(cursor);
+    const resolved = await resolveCursor(this.#hub.options.events, cursor);
     if (resolved === undefined) {
       writer.sendGap(requester);
       return undefined;
@@ -203,6 +204,6 @@ export class ReplaySender {
     const offset = this.#checkpoint ?? upTo;
     this.#checkpoint = undefined;
     if (cursor === undefined || offset >= upTo) return;
-    this.#host.writer.updateCursors(subscriptions, `${cursor}~${offset}`);
+    this.#host.writer.updateCursors(subscriptions, toCheckpoint(cursor, offset));
   }
 }

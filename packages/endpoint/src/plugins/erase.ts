@@ -1,0 +1,36 @@
+import { definePlugin, json } from '@aepkit/plugin';
+
+import { httpError } from '../http-statuses.js';
+import { readObject, withLog } from './store-routes.js';
+
+const NOT_OFFERED =
+  "this server's log can't erase. That takes a collector on files or PostgreSQL. JetStream can't change a stored message, and a relay forgets its Events when it restarts";
+
+/** Serves `POST /erase`, which lowers the stored Events under a prefix to the level `none`. */
+export const erasePlugin = definePlugin({
+  name: 'erase',
+  setup({ route, store: { events: log }, logger }) {
+    route('/erase', ['POST'], 'owner', async (c) => {
+      const erase = log.erase?.bind(log);
+      if (erase === undefined) throw httpError('not-offered', NOT_OFFERED);
+      const { prefix, dryRun } = parseRequest(await readObject(c));
+      if (!dryRun) logger.warn({ prefix }, 'erasing the Events under a prefix');
+      const erased = await withLog(logger, 'erase', async () => {
+        await log.shared?.sync();
+        return await erase(prefix, { dryRun });
+      });
+      if (!dryRun) logger.warn({ prefix, ...erased }, 'erased the Events under a prefix');
+      return json(erased);
+    });
+  },
+});
+
+/** A misspelled or mistyped `dryRun` must not erase anything. */
+function parseRequest({ prefix: text, dryRun = false, ...rest }: Record<string, unknown>) {
+  const prefix = typeof text === 'string' ? text.replace(/\/$/, '') : '';
+  if (prefix === '' || typeof dryRun !== 'boolean' || Object.keys(rest).length > 0) {
+    const example = '{"prefix":"cust-7/","dryRun":true}';
+    throw httpError('invalid-request', `send a prefix and at most dryRun, as in ${example}`);
+  }
+  return { prefix, dryRun };
+}
