@@ -6,7 +6,11 @@ const TRAILING_ROUTE = /\/(?:events|stream|socket)$/;
 const SCHEMES = ['http', 'https', 'ws', 'wss'];
 
 /** Returns a route's HTTP(S) URL, keeping the base URL's path and query. Errors never quote it. */
-export function routeUrl(base: string | URL, route: keyof Endpoints, endpoints?: Endpoints): URL {
+export function routeUrl(
+  base: string | URL,
+  route: keyof Endpoints | 'consumers',
+  endpoints?: Endpoints & { readonly consumers?: undefined },
+): URL {
   const baseUrl = endpointUrl(base, SCHEMES);
   baseUrl.pathname = `${baseUrl.pathname.replace(TRAILING_ROUTE, '').replace(/\/$/, '')}/`;
 

@@ -6,6 +6,7 @@ import type { AddressLookup } from '../address.js';
 import type { ClientOptions } from '../client.js';
 import { createClient, type RequestClient } from '../resume/request-client.js';
 import type { StreamLimits } from '../resume/stream-parts.js';
+import { consumerTransport } from './consumer-transport.js';
 import { postTransport, type UploadOptions } from './post-transport.js';
 import { type SseLimits, sseTransport } from './sse-transport.js';
 
@@ -68,5 +69,6 @@ export function connect(
   const fetch: FetchLike = (input, init) =>
     (options.fetch ?? globalThis.fetch)(input, { ...defined({ credentials }), ...init });
   const settings = { ...options, url, fetch };
-  return createClient({ ...sseTransport(settings), post: postTransport(settings) }, options);
+  const transport = { ...sseTransport(settings), post: postTransport(settings) };
+  return createClient({ ...transport, consumers: consumerTransport(settings) }, options);
 }

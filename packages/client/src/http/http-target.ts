@@ -17,7 +17,7 @@ export type TargetLookup = (signal: AbortSignal) => Promise<HttpTarget>;
 /** Returns a route's URL and headers, or a function that looks them up. */
 export function httpTarget(
   options: ClientOptions & { readonly url: string | URL | AddressLookup },
-  route: 'events' | 'stream',
+  route: 'events' | 'stream' | 'consumers',
 ): HttpTarget | TargetLookup {
   const target = resolveTarget(options.url, options, ({ url, token }) => ({
     url: routeUrl(url, route, options.endpoints).href,

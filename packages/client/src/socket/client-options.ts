@@ -18,8 +18,10 @@ import { bearer, requestHeaders } from '@aepkit/utils/http';
 
 import { type Address, type AddressLookup, resolveTarget } from '../address.js';
 import type { ClientOptions } from '../client.js';
+import { consumerTransport } from '../http/consumer-transport.js';
 import type { BatchOptions } from '../resume/batch-uploader.js';
 import type { Closed, Rejected, ResumeItem } from '../resume/items.js';
+import { NamedPlaces } from '../resume/named-places.js';
 import { SEND_LIMITS } from '../resume/retry-policy.js';
 import { routeUrl } from '../route-url.js';
 
@@ -163,6 +165,7 @@ export type SocketClientSettings = SocketClientOptions &
   Resolved<Pick<SocketClientOptions, 'role' | 'versions'>> & {
     readonly target: SocketTarget | (() => Promise<SocketTarget>);
     readonly timers: Timers;
+    readonly names: NamedPlaces;
   };
 
 /** `tokenIn` and `webSocket` get their browser defaults here. `index-node.ts` overrides both. */
@@ -198,7 +201,9 @@ export function resolveClientOptions(
           };
         };
   const timers = options.unref === true ? backgroundTimers : systemTimers;
-  return { ...options, ...limits, target, role, versions, timers };
+  const transport = consumerTransport({ ...options, url: base });
+  const names = new NamedPlaces({ ...options, transport, timers });
+  return { ...options, ...limits, target, role, versions, timers, names };
 }
 
 function toTarget({ url, token }: Address, options: SocketClientOptions): SocketTarget {

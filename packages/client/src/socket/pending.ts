@@ -71,14 +71,15 @@ const SESSION_ATTRIBUTES = ['session', 'agent', 'source'];
  * that it needs, it gets them from a second one.
  */
 export function watchPending(options: SocketSubscribeOptions, host: Host): Feed {
-  const { onPending, from, positions, capture, prefix, filter = {} } = options;
+  const { onPending, from, name, positions, capture, prefix, filter = {} } = options;
   if (onPending === undefined) return {};
   const watcher = new PendingWatcher(onPending, host);
   const clauses = Object.entries(
     (typeof filter === 'string' ? (JSON.parse(filter) ?? {}) : filter) as JsonObject,
   );
-  const kept = clauses.filter(([name]) => SESSION_ATTRIBUTES.includes(name));
-  if (from === 'all' && positions === undefined && kept.length === clauses.length) return watcher;
+  const kept = clauses.filter(([attribute]) => SESSION_ATTRIBUTES.includes(attribute));
+  const startsAnew = from === 'all' && (name ?? positions) === undefined;
+  if (startsAnew && kept.length === clauses.length) return watcher;
 
   const wider = { ...Object.fromEntries(kept), type: PENDING_TYPES };
   host

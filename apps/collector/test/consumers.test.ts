@@ -1,0 +1,268 @@
+import { writeFile } from 'node:fs/promises';
+
+import { type Client, connect as connectSocket, type SubscribeOptions } from '@aepkit/client';
+import { connect } from '@aepkit/client/http';
+import { startRelay } from '@aepkit/relay';
+import { buildWire, type EventOverrides, tempDir } from '@aepkit/testkit';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
+
+import type { CollectorSettings } from '../src/index.js';
+import { post, start } from './support.js';
+
+const toToken = (name: string) => name.padEnd(32, '-0123456789abcdef');
+const as = (name: string) => ({ authorization: `Bearer ${toToken(name)}` });
+const TOKENS = `fleet emit ${toToken('fleet')}
+worker observe ${toToken('worker')}
+other observe ${toToken('other')}
+narrow observe ${toToken('narrow')} session=s1
+`;
+
+async function setup(settings: CollectorSettings = {}) {
+  const data = await tempDir();
+  onTestFinished(data.remove);
+  await writeFile(data.file('tokens'), TOKENS, { mode: 0o600 });
+  const open = () => start({ data: data.path, synchronous: 'normal', ...settings });
+  let collector = await open();
+  let seq = 0;
+
+  async function call(method: string, name: string, body?: unknown, token = 'worker') {
+    const response = await fetch(`${collector.url}/consumers?${new URLSearchParams({ name })}`, {
+      method,
+      headers: as(token),
+      body: body === undefined ? null : JSON.stringify(body),
+    });
+    return { status: response.status, ...((await response.json()) as Record<string, any>) };
+  }
+  return {
+    call,
+    url: () => collector.url,
+    list: async (token?: string) => (await call('GET', '', undefined, token)).consumers,
+    async restart() {
+      await collector.close();
+      collector = await open();
+    },
+    async send(ids: string, members: EventOverrides = {}) {
+      const events = [...ids].map((id) => buildWire({ id, session: 's1', seq: seq++, ...members }));
+      expect(await post(collector.url, events, as('fleet'))).toBe(202);
+    },
+    /** Returns the ids of the Events that are left for a name. */
+    async read(options: SubscribeOptions = {}, token = 'worker') {
+      await using client = connect(collector.url, { token: toToken(token) });
+      let ids = '';
+      const onStatus = ({ type }: { type: string }) => void (ids += type === 'gap' ? '!' : '');
+      for await (const { id } of client.subscribe({
+        name: 'w',
+        live: false,
+        onStatus,
+        ...options,
+      })) {
+        ids += id;
+      }
+      return ids;
+    },
+    async gauges() {
+      const text = await (await fetch(`${collector.url}/metrics`, { headers: as('other') })).text();
+      return text.match(/^aep_consumer_.*/gm) ?? [];
+    },
+  };
+}
+
+it('a name starts with all that is stored, and continues after a restart', async () => {
+  const { send, read, restart } = await setup();
+  await send('abc');
+  expect(await read()).toBe('abc');
+  await send('de');
+  await restart();
+  expect(await read()).toBe('de');
+  expect(await read()).toBe('');
+  expect(await read({ name: 'mail/0' })).toBe('abcde');
+});
+
+describe.each([
+  ['HTTP', connect],
+  ['a WebSocket', connectSocket],
+])('over %s', (_, connectClient) => {
+  type Stop = (client: Client, controller: AbortController) => unknown;
+
+  async function stopAt(count: number, stop: Stop | 'break') {
+    const { send, read, url } = await setup();
+    const ids = Array.from({ length: 200 }, (_, index) => String.fromCharCode(0x100 + index));
+    await send(ids.join(''));
+    const client = connectClient(url(), { token: toToken('worker') });
+    const controller = new AbortController();
+    let handled = 0;
+    for await (const _ of client.subscribe({ name: 'w', signal: controller.signal })) {
+      if (++handled < count) continue;
+      if (stop === 'break') break;
+      await stop(client, controller);
+    }
+    await client.close();
+    return ids.length - (await read()).length;
+  }
+
+  it('nothing repeats after close() or an abort', async () => {
+    expect(await stopAt(150, (client) => client.close())).toBe(150);
+    expect(await stopAt(1, (_, controller) => controller.abort())).toBe(1);
+  });
+
+  it('a break repeats the current Event', async () => {
+    expect(await stopAt(150, 'break')).toBe(149);
+  });
+
+  it('close() saves while the loop is still busy, without its current Event', async () => {
+    const { send, read, url } = await setup();
+    await send('abcd');
+    const client = connectClient(url(), { token: toToken('worker') });
+    const events = client.subscribe({ name: 'w' })[Symbol.asyncIterator]();
+    for (const _ of 'abc') await events.next();
+    await client.close();
+    expect(await read()).toBe('cd');
+  });
+
+  it('a server without a durable log refuses, with the reason', async () => {
+    await using relay = await startRelay({ port: 0, 'local-read': 'full', 'shutdown-ms': 0 });
+    await using client = connectClient(relay.url);
+    await expect(
+      client.subscribe({ name: 'w' })[Symbol.asyncIterator]().next(),
+    ).rejects.toMatchObject({
+      code: 'not-offered',
+      message: expect.stringContaining('takes a collector'),
+    });
+  });
+});
+
+it('two processes with one name each get every Event, and the slower one keeps the place', async () => {
+  const { send, read, url } = await setup();
+  await send('abcd');
+  await using client = connect(url(), { token: toToken('worker') });
+  const slow = client.subscribe({ name: 'w' })[Symbol.asyncIterator]();
+  expect((await slow.next()).value?.id).toBe('a');
+  expect(await read()).toBe('abcd');
+  expect((await slow.next()).value?.id).toBe('b');
+  await slow.return();
+  expect(await read()).toBe('');
+});
+
+it('a last Event that the log lacks leaves the place at the cursor', async () => {
+  const { send, read, call } = await setup();
+  await send('ab');
+  await read();
+  await send('cd');
+  const { id, cursor } = await call('POST', 'w', {});
+  expect(await call('PUT', 'w', { id, cursor, lastKey: '1:xy' })).toMatchObject({ cursor });
+  expect(await read()).toBe('cd');
+});
+
+it('a name keeps its filter and prefix, however they are written', async () => {
+  const { send, read } = await setup();
+  await send('a', { session: 'c/1' });
+  const filter = { agent: [buildWire().event.agent, 'b'], session: 'c/1' };
+  expect(await read({ filter, prefix: 'c' })).toBe('a');
+  const reordered = { session: 'c/1', agent: filter.agent.toReversed() };
+  expect(await read({ filter: reordered, prefix: ['c/'] })).toBe('');
+
+  for (const other of [{}, { filter }, { prefix: 'c' }]) {
+    await expect(read(other)).rejects.toMatchObject({
+      reason: 'filter-changed',
+      message: expect.stringContaining('aep consumers delete w'),
+    });
+  }
+});
+
+it('a bad name, filter or place is refused, and creates nothing', async () => {
+  const { read, call, list } = await setup();
+  for (const name of ['', '-n', 'a b', 'a"', 'x'.repeat(65)]) {
+    await expect(read({ name })).rejects.toThrow('up to 64 letters');
+  }
+  await expect(read({ filter: { type: '*' } })).rejects.toThrow('filter');
+  const sessions = Array.from({ length: 200 }, (_, index) => String(index).padEnd(100, 'x'));
+  expect(await call('POST', 'w', { filter: { session: sessions } })).toMatchObject({ status: 413 });
+  for (const body of [[], { prefixes: [] }]) {
+    expect(await call('POST', 'w', body)).toMatchObject({ status: 400 });
+  }
+  expect(await list()).toEqual([]);
+
+  const { id } = await call('POST', 'w', {});
+  for (const body of [{}, { id, cursor: 7 }, { id, cursor: 'of-another-log:1' }]) {
+    expect(await call('PUT', 'w', body)).toMatchObject({ status: 400 });
+  }
+});
+
+it("a token can't read, move or delete another's name", async () => {
+  const { send, read, call } = await setup();
+  const { id } = await call('POST', 'w', {});
+  await send('a');
+  await expect(read({}, 'other')).rejects.toThrow('belongs to the token worker');
+  expect(await call('PUT', 'w', { id }, 'other')).toMatchObject({ status: 403 });
+  expect(await call('DELETE', 'w', undefined, 'other')).toMatchObject({ status: 403 });
+  expect(await call('POST', 'x', {}, 'fleet')).toMatchObject({ status: 403 });
+  expect(await read()).toBe('a');
+});
+
+it('a restricted token has names too, and only sees its own', async () => {
+  const { send, read, list } = await setup();
+  await send('a');
+  await send('b', { session: 's2' });
+  expect(await read({ name: 'n' }, 'narrow')).toBe('a');
+  await read();
+  expect(await list('narrow')).toMatchObject([{ name: 'n', token: 'narrow' }]);
+  expect(await list('other')).toMatchObject([{ name: 'n' }, { name: 'w' }]);
+});
+
+it("a deleted name starts over, and its old process can't move the new one", async () => {
+  const { send, read, call, url } = await setup();
+  await send('abc');
+  await using client = connect(url(), { token: toToken('worker') });
+  const old = client.subscribe({ name: 'w' })[Symbol.asyncIterator]();
+  for (const _ of 'abc') await old.next();
+  expect(await call('DELETE', 'w')).toMatchObject({ status: 200 });
+  expect(await call('DELETE', 'w')).toMatchObject({ status: 404 });
+  await call('POST', 'w', {});
+  await expect(old.return()).rejects.toThrow('was deleted');
+  expect(await read()).toBe('abc');
+});
+
+it("a token's names are limited, but its existing ones and other tokens still work", async () => {
+  const { call } = await setup();
+  await Promise.all(Array.from({ length: 100 }, (_, index) => call('POST', `n${index}`, {})));
+  expect(await call('POST', 'more', {})).toMatchObject({ error: 'too-many-consumers' });
+  expect(await call('POST', 'n7', {})).toMatchObject({ status: 200 });
+  expect(await call('POST', 'more', {}, 'other')).toMatchObject({ status: 200 });
+});
+
+it("the lag counts from an Event's arrival, and is 0 once that's handled", async () => {
+  const { send, read, list, gauges } = await setup();
+  vi.useFakeTimers({ toFake: ['Date'] });
+  onTestFinished(() => void vi.useRealTimers());
+  const arrival = Date.now();
+  await read();
+  await send('a', { time: '2001-01-01T00:00:00Z' });
+  vi.setSystemTime(arrival + 90_000);
+  await send('b');
+
+  expect(await gauges()).toEqual([
+    'aep_consumer_lag_seconds{consumer="w"} 90',
+    'aep_consumer_gap{consumer="w"} 0',
+  ]);
+  expect(await list()).toMatchObject([{ lastSeen: new Date(arrival).toISOString() }]);
+  await read();
+  expect(await list()).toMatchObject([{ lagSeconds: 0, lastSeen: new Date().toISOString() }]);
+});
+
+it('a gap shows while the consumer is away, and clears once it has been told', async () => {
+  const { send, read, gauges } = await setup({ 'store-mb': 1 });
+  await send('a');
+  await read();
+  for (const id of 'bcdefghijk') await send(id, { data: { phase: 'x'.repeat(200_000) } });
+  await vi.waitFor(async () => {
+    expect(await gauges()).toContain('aep_consumer_gap{consumer="w"} 1');
+  });
+  expect(await read()).toMatch(/^!.*k$/);
+  expect(await read({ name: 'new' })).not.toContain('!');
+  expect(await gauges()).toEqual(
+    expect.arrayContaining([
+      'aep_consumer_gap{consumer="w"} 0',
+      'aep_consumer_gap{consumer="new"} 0',
+    ]),
+  );
+});
