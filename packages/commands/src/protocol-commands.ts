@@ -6,6 +6,8 @@ import type { Server } from './server/server-command.js';
 export const protocolCommands = {
   emit: async (context) => (await import('./events/emit.js')).emitCommand(context),
   tail: async (context) => (await import('./events/tail.js')).tailCommand(context),
+  consumers: async (context) => (await import('./events/consumers.js')).consumersCommand(context),
+  erase: async (context) => (await import('./events/erase.js')).eraseCommand(context),
   roster: async (context) => (await import('./control/roster.js')).rosterCommand(context),
   validate: async (context) => (await import('./events/validate.js')).validateCommand(context),
   conformance: async (context) => (await import('./conformance.js')).conformanceCommand(context),

@@ -23,6 +23,7 @@ export interface TailRequest {
   readonly prefix: readonly string[] | undefined;
   readonly capture?: Capture;
   readonly live?: true;
+  readonly name?: string;
   /** In Unix milliseconds. Earlier Events may still be yielded. */
   readonly since?: number;
   readonly follow: boolean;
@@ -51,7 +52,14 @@ export async function* subscribe(
       : startAt(request.since);
   const from = live === true ? undefined : 'all';
   const client = isWeida(url) ? await connectWeida(url, key) : connect(...toTarget(endpoint));
-  const options = defined({ filter, prefix, capture, positions, from } as const);
+  const options = defined({
+    name: request.name,
+    filter,
+    prefix,
+    capture,
+    positions,
+    from,
+  } as const);
   yield* client.subscribe({ ...options, live: follow, signal }).items();
 }
 

@@ -1,0 +1,80 @@
+// `aep tail --name`, `aep consumers` and `aep erase`, against the user's own collector.
+import { buildWire, tempDir } from '@aepkit/testkit';
+import { afterAll, expect, it } from 'vitest';
+
+import { aepIn } from './support.js';
+
+const home = await tempDir();
+const aep = aepIn(home.path);
+const collector = aep.start(['collector', '--port', '0', '--synchronous', 'normal']);
+await collector.output(/ready at/);
+afterAll(async () => {
+  await collector.stop();
+  await home.remove();
+});
+
+async function emit(...sessions: string[]): Promise<void> {
+  const lines = sessions.map(
+    (session) =>
+      buildWire({ session, capture: 'full', data: { phase: `text of ${session}` } }).json,
+  );
+  expect(await aep.call(['emit', '-'], { input: `${lines.join('\n')}\n` })).toMatchObject({
+    code: 0,
+  });
+}
+
+async function tail(...flags: string[]): Promise<string[]> {
+  const { stdout, stderr } = await aep.call(['tail', '--no-follow', '--json', ...flags]);
+  expect(stderr).toBe('');
+  return stdout.match(/(?<=text of )[^"]+/g) ?? [];
+}
+
+it('a name continues after --count, is listed with its filter, and can be deleted', async () => {
+  await emit('jobs/a', 'jobs/b', 'jobs/c');
+  const flags = ['--name', 'mail/0', '--session', 'jobs/'];
+  expect(await tail(...flags, '--count', '1')).toEqual(['jobs/a']);
+  expect(await tail(...flags)).toEqual(['jobs/b', 'jobs/c']);
+
+  expect((await aep.call(['consumers'])).stdout).toMatch(
+    /^NAME +LAG +LAST SEEN +TOKEN +READS\nmail\/0 +\d+ s +[\d: -]+ +owner +all Events under jobs\/\n$/,
+  );
+  const { stdout } = await aep.call(['consumers', '--json']);
+  expect(JSON.parse(stdout)).toMatchObject({ name: 'mail/0', hasGap: false });
+  expect(await aep.call(['tail', '--name', 'mail/0'])).toMatchObject({
+    code: 1,
+    stderr: expect.stringMatching(/aep consumers delete mail\/0\n$/),
+  });
+
+  expect(await aep.call(['consumers', 'delete', 'mail/0'])).toMatchObject({ code: 0 });
+  expect(await aep.call(['consumers', 'delete', 'mail/0'])).toMatchObject({ code: 1 });
+  expect((await aep.call(['consumers'])).stderr).toContain('there are no named consumers');
+});
+
+it.each(['--live', '--state s.json', '--since 1h', '--delivery replayable', 'a.jsonl'])(
+  '--name is refused with %s',
+  async (flags) => {
+    const result = await aep.call(['tail', '--name', 'w', ...flags.split(' ')]);
+    expect(result).toMatchObject({ code: 2, stderr: expect.stringContaining('--name') });
+  },
+);
+
+it('erase says how much it will erase, and needs a yes', async () => {
+  await emit('cust-7', 'cust-7/a', 'cust-70/a');
+  const read = () => tail('--session', 'cust-7/', '--session', 'cust-70/');
+  const answer = (input: string) => aep.call(['erase', 'cust-7'], { input, terminal: true });
+
+  expect(await aep.call(['erase', 'cust-7'])).toMatchObject({ code: 2 });
+  for (const input of ['', '\n', 'no\n']) expect(await answer(input)).toMatchObject({ code: 1 });
+  expect(await read()).toHaveLength(3);
+
+  expect(await answer('y\n')).toMatchObject({
+    code: 0,
+    stderr: expect.stringContaining('2 Events in 2 sessions'),
+    stdout: 'Erased the data of 2 Events in 2 sessions.\n',
+  });
+  expect(await read()).toEqual(['cust-70/a']);
+  expect((await aep.call(['erase', 'cust-7/', '--yes', '--json'])).stdout).toBe(
+    '{"events":0,"sessions":0}\n',
+  );
+  expect(await aep.call(['erase', '', '--yes'])).toMatchObject({ code: 2 });
+});

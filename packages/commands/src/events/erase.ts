@@ -1,0 +1,73 @@
+import { createInterface } from 'node:readline';
+
+import { formatCount, quoteWord } from '@aepkit/utils';
+
+import { clientCommand, CliError, UsageError } from '../command.js';
+import type { Context } from '../context.js';
+import { type Endpoint, findEndpoint } from '../endpoint.js';
+import { callRoute } from '../request.js';
+
+/** `fetch` waits no longer for a response's headers. */
+const TIMEOUT_MS = 300_000;
+
+interface Erased {
+  readonly events: number;
+  readonly sessions: number;
+}
+
+export function eraseCommand(context: Context) {
+  return clientCommand('erase')
+    .description(
+      "Erase the data of a collector's stored Events under a session prefix. Their envelopes stay.",
+    )
+    .argument('<prefix>', 'cust-7 covers the sessions cust-7 and cust-7/…, but not cust-70')
+    .option('--yes', "Don't ask for confirmation")
+    .addHelpText(
+      'after',
+      "\nRun it as the collector's user, with its data folder. No token may erase.\n\nExample: aep erase cust-7/",
+    )
+    .action(async (prefix, flags) => {
+      // An unset variable in a script gives one of these.
+      if (prefix === '' || prefix === '/') throw new UsageError('the prefix must not be empty');
+      const endpoint = await findEndpoint(context, flags);
+      if (endpoint.findAgain !== undefined && (await context.local?.hasHistory()) === true) {
+        throw new CliError('the monitor deletes whole sessions instead. Run: aep history delete');
+      }
+      const found = await erase(context, endpoint, { prefix, dryRun: true });
+      if (found.events > 0) {
+        context.say(`erasing the data of ${describe(found)} under ${quoteWord(prefix)}`);
+        if (flags.yes !== true) await confirm(context);
+      }
+      // After a crash, only files that no reader sees may be left to erase.
+      const isWanted = found.events > 0 || flags.yes === true;
+      const erased = isWanted ? await erase(context, endpoint, { prefix }) : found;
+      await context.print(flags.json === true ? JSON.stringify(erased) : summarize(erased, prefix));
+    });
+}
+
+async function erase(context: Context, endpoint: Endpoint, body: object): Promise<Erased> {
+  const request = { method: 'POST', path: 'erase', body, timeoutMs: TIMEOUT_MS };
+  const { events, sessions } = await callRoute(context, endpoint, request);
+  return { events: Number(events), sessions: Number(sessions) };
+}
+
+async function confirm(context: Context): Promise<void> {
+  if (!context.stdin.isTTY) {
+    throw new UsageError("can't ask for confirmation without a terminal. Add --yes to skip it");
+  }
+  context.stderr.write("This can't be undone. Continue? [y/N] ");
+  const lines = createInterface({ input: context.stdin, terminal: false });
+  const answer = await lines[Symbol.asyncIterator]().next();
+  lines.close();
+  if (!/^y(es)?$/i.test(String(answer.value).trim())) throw new CliError('nothing was erased');
+}
+
+function describe({ events, sessions }: Erased): string {
+  return `${formatCount(events, 'Event')} in ${formatCount(sessions, 'session')}`;
+}
+
+function summarize(erased: Erased, prefix: string): string {
+  return erased.events === 0
+    ? `No Event under ${quoteWord(prefix)} has data to erase.`
+    : `Erased the data of ${describe(erased)}.`;
+}
