@@ -21,8 +21,9 @@ async function setupHook() {
     const real = promises[name] as (...args: unknown[]) => Promise<unknown>;
     replaceBuiltins(promises, {
       async [name](path: string, ...rest: unknown[]) {
-        if (name === 'writeFile' && disk.hook)
+        if (name === 'writeFile' && disk.hook) {
           await writeFile(path, (rest[0] as Buffer).subarray(0, 900));
+        }
         disk.hook?.(name);
         return await real(path, ...rest);
       },

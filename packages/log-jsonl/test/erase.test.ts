@@ -1,5 +1,6 @@
 import { appendFileSync, copyFileSync, promises, statSync, utimesSync } from 'node:fs';
 import { join } from 'node:path';
+import { setImmediate } from 'node:timers/promises';
 
 import type { ReplayFrom, ReplayHint } from '@aepkit/hub';
 import { fakeClock } from '@aepkit/testkit/fake-clock';
@@ -128,6 +129,21 @@ it('replays that overlap with an erasure get every Event, either whole or lowere
   const erasure = log.erase('kim').finally(() => (state.isErasing = false));
   await Promise.all([erasure, ...readers]);
   expect(errors).toEqual([]);
+});
+
+it('a replay that starts while a file is being renamed waits for its new positions', async () => {
+  const { log, wires, errors } = await setupFilled(3);
+  const { rename } = promises;
+  const replayed = withResolvers<string[]>();
+  replaceBuiltins(promises, {
+    async rename(from: string, to: string) {
+      await rename(from, to);
+      replayed.resolve(readTexts(log, { typePrefixes: ['tool.'] }));
+      await setImmediate();
+    },
+  });
+  await log.erase('kim');
+  expect([await replayed.promise, errors]).toEqual([wires.map(erased), []]);
 });
 
 it('senders carry on during an erasure', async () => {
