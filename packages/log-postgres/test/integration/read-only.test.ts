@@ -79,6 +79,9 @@ describe('a server that becomes read-only', { timeout: 120_000 }, () => {
       log.findOwner('s'),
       log.findSessions(['ada']),
       log.bookmark('link'),
+      log.findTime(0),
+      log.names.get('mail'),
+      log.names.list(),
     ]);
     expect(reads).toMatchObject(reads.map(() => ({ reason: { code: '25006' } })));
   });
