@@ -6,8 +6,10 @@ import { addListener, checkOptionNames, type OptionNames } from '@aepkit/utils';
 import { Connection } from './connection.js';
 import type { Entry } from './entries.js';
 import { closedError } from './errors.js';
+import { createFindTime } from './find-time.js';
 import { SLOTS, toRows } from './format.js';
 import { createLease } from './lease.js';
+import { createNames } from './names.js';
 import type { NatsLogOptions } from './options.js';
 import { Reader } from './reader.js';
 import { replay } from './replay.js';
@@ -36,9 +38,7 @@ const OPTIONS: OptionNames<NatsLogOptions> = {
 
 /** A log that several processes share. Its functions are bound, so you can pass them around. */
 export interface NatsLog
-  extends
-    Required<Omit<EventLog, 'findSessions' | 'deduplicatesAll' | 'findTime' | 'names' | 'erase'>>,
-    AsyncDisposable {
+  extends Required<Omit<EventLog, 'findSessions' | 'deduplicatesAll' | 'erase'>>, AsyncDisposable {
   /** Identity of the log, the same in all processes. */
   readonly id: string;
   /** Finishes pending appends, hands over its followers, and disconnects. */
@@ -127,6 +127,8 @@ function createLog(reader: Reader, state: State, settings: Settings): NatsLog {
     cursor: () => reader.cursor(),
     resolveCursor: (cursor) => reader.resolveCursor(cursor),
     findOffset: (time) => reader.findOffset(time),
+    findTime: createFindTime(reader),
+    names: createNames(state.section('name')),
     append: (events, sender) => writer.append(events, sender),
     missed: (earliest) => writer.missed(earliest),
     findLoss: (offset) => Promise.resolve(reader.view.losses.find(offset)),
