@@ -82,6 +82,7 @@ describe('a server that becomes read-only', { timeout: 120_000 }, () => {
       log.findTime(0),
       log.names.get('mail'),
       log.names.list(),
+      log.erase('s', { dryRun: true }),
     ]);
     expect(reads).toMatchObject(reads.map(() => ({ reason: { code: '25006' } })));
   });

@@ -1,0 +1,120 @@
+// An Event's text is in `events`, and for an hour its resends are in `repeats`. No process caches
+// either. Each page is one statement, which locks nothing that a commit needs.
+import { hasSessionPrefix } from '@aepkit/envelope/internal';
+import type { Erased, LogOffset } from '@aepkit/hub';
+import { LogEvent } from '@aepkit/hub/internal';
+import { gateTrusted } from '@aepkit/taxonomy/internal';
+
+import type { Query } from './database.js';
+import type { PageSizes } from './page-sizes.js';
+import { readEvents, readSessions } from './prefix-events.js';
+import { lastOfFullPage, type PageRow } from './runs.js';
+import { limitBytes } from './sql.js';
+
+interface EraseContext {
+  readonly dryRun: boolean;
+  readonly select: Query;
+  readonly write: Query;
+  readonly pageSizes: PageSizes;
+}
+
+interface Row extends PageRow {
+  readonly pos: LogOffset;
+}
+
+/**
+ * Replaces the texts $2 with $3 at the offsets $1, which are from $4 to $5. The old text is compared
+ * because a failover can give its offset to another Event. Retention and other erasures change the
+ * same rows in another order, so the lock makes them take turns, rather than deadlock.
+ */
+const replaceIn = (table: string): string => `
+  UPDATE aepkit.${table} AS stored
+  SET json = lowered
+  FROM unnest($1::bigint[], $2::text[], $3::text[]) AS given (pos, original, lowered)
+  WHERE (SELECT true FROM aepkit.retention FOR UPDATE)
+    AND stored.pos = given.pos
+    AND stored.pos = ANY ($1) -- Keeps the join from scanning everything in the range.
+    AND stored.pos BETWEEN $4 AND $5
+    AND json = original`;
+
+const LOWER_REPEATS = replaceIn('repeats');
+const LOWER_EVENTS = `
+  WITH changed AS (${replaceIn('events')} RETURNING stored.pos)
+  INSERT INTO aepkit.erased
+  SELECT pos FROM changed
+  ON CONFLICT DO NOTHING`;
+
+const NEXT_REPEATS = limitBytes(`
+  SELECT pos, json
+  FROM aepkit.repeats
+  WHERE pos > $1 AND pos <= $2
+  ORDER BY pos
+  LIMIT $3`);
+
+const END = 'SELECT pos FROM aepkit.head';
+
+/** Implements `EventLog.erase`. */
+export async function erase(prefix: string, context: EraseContext): Promise<Erased> {
+  const { dryRun, select, write } = context;
+  const [{ pos: end = 0 } = {}] = await select<{ pos: LogOffset }>(END);
+  if (dryRun) return await eraseEvents(prefix, end, context);
+
+  // Resends go first: they aren't counted, so after a crash a dry run wouldn't show them.
+  await eraseRepeats(prefix, 0, end, context);
+  const erased = await eraseEvents(prefix, end, context);
+  // The lock waits for a commit in flight, the last one that could store a resend with its text.
+  const [{ pos: last = 0 } = {}] = await write<{ pos: LogOffset }>(`${END} FOR UPDATE`);
+  await eraseRepeats(prefix, end, last, context);
+  return erased;
+}
+
+async function eraseEvents(prefix: string, end: LogOffset, context: EraseContext): Promise<Erased> {
+  const { select, pageSizes } = context;
+  const erased = { events: 0, sessions: 0 };
+  for await (const sessions of readSessions(select, prefix, pageSizes)) {
+    const changedIds = new Set<number>();
+    for await (const page of readEvents(select, sessions, end, pageSizes)) {
+      const changed = await lower(LOWER_EVENTS, page, prefix, context);
+      erased.events += changed.length;
+      for (const { session } of changed) changedIds.add(session);
+    }
+    erased.sessions += sessions.filter(({ ids }) => ids.some((id) => changedIds.has(id))).length;
+  }
+  return erased;
+}
+
+/** `repeats` has no index of sessions, which would slow down every resend for this rare task. */
+async function eraseRepeats(
+  prefix: string,
+  start: LogOffset,
+  end: LogOffset,
+  context: EraseContext,
+): Promise<void> {
+  const { select, pageSizes } = context;
+  let after: LogOffset | undefined = start;
+  while (after !== undefined) {
+    const page: Row[] = await select(NEXT_REPEATS, after, end, pageSizes.events);
+    await lower(LOWER_REPEATS, page, prefix, context);
+    after = lastOfFullPage(page, pageSizes)?.pos;
+  }
+}
+
+/** Returns the rows under the prefix that lowering changes, and stores them unless it's a dry run. */
+async function lower<Stored extends Row>(
+  sql: string,
+  page: readonly Stored[],
+  prefix: string,
+  { dryRun, write }: EraseContext,
+): Promise<Stored[]> {
+  const changed = page.flatMap((row) => {
+    const wire = new LogEvent(row.json, row.pos);
+    if (!hasSessionPrefix(wire.event.session, [prefix])) return [];
+    const lowered = gateTrusted(wire, 'none').json;
+    return lowered === row.json ? [] : [{ ...row, lowered }];
+  });
+  if (dryRun || changed.length === 0) return changed;
+  const offsets = changed.map(({ pos }) => pos);
+  const texts = [changed.map(({ json }) => json), changed.map(({ lowered }) => lowered)];
+  await write(sql, offsets, ...texts, Math.min(...offsets), Math.max(...offsets));
+  return changed;
+}
