@@ -4,8 +4,10 @@ import { errorMessage, systemTimers, within } from '@aepkit/utils';
 import type { CheckResult } from '../endpoint/target.js';
 import { CATCH_UP_CHECKS } from './catch-up-checks.js';
 import { CHECKS } from './checks.js';
+import { ERASE_CHECKS } from './erase-checks.js';
 import { FOLLOW_CHECKS } from './follow-checks.js';
 import { KEEP_CHECKS } from './keep-checks.js';
+import { NAME_CHECKS } from './name-checks.js';
 import { SENDER_CHECKS } from './sender-checks.js';
 import { SHARED_CHECKS } from './shared-checks.js';
 import { type LogCheck, type LogTarget, LogTrial } from './trial.js';
@@ -17,6 +19,8 @@ export const ALL_CHECKS: readonly LogCheck[] = [
   SENDER_CHECKS,
   CATCH_UP_CHECKS,
   FOLLOW_CHECKS,
+  NAME_CHECKS,
+  ERASE_CHECKS,
 ].flat();
 const DEFAULT_TIMEOUT_MS = 60_000;
 
@@ -24,8 +28,8 @@ type Outcome = Pick<CheckResult, 'result' | 'detail'>;
 
 /**
  * Tests an `EventLog` of `@aepkit/hub`, and yields a result for each rule. Rules about `durable`,
- * `deduplicatesAll` and `shared` are skipped for a log that doesn't promise them. A log that lacks
- * a required member fails every rule.
+ * `deduplicatesAll`, `shared`, `names`, `findTime` and `erase` are skipped for a log that doesn't
+ * promise them. A log that lacks a required member fails every rule.
  *
  * @example
  * ```ts

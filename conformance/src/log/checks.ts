@@ -4,12 +4,10 @@ import { isCursor } from '@aepkit/binding/internal';
 import { parseEvent, type WireEvent } from '@aepkit/envelope';
 import { type CommittedBatch, createHub, type EventLog, type ResolvedCursor } from '@aepkit/hub';
 
-import { type LogCheck, type LogTrial, sendAs } from './trial.js';
+import { CLOCK_TOLERANCE_MS, type LogCheck, type LogTrial, sendAs } from './trial.js';
 
 const ALL = { type: 'all' } as const;
 const SESSION_TAKEN = { code: 'session-taken' };
-/** How far the store's clock may be behind ours. */
-const CLOCK_TOLERANCE_MS = 5000;
 
 const seqs = (events: readonly WireEvent[]) => events.map(({ event }) => event.seq);
 const committedSeqs = (batches: readonly CommittedBatch[]) =>

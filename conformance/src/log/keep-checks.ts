@@ -1,11 +1,12 @@
 // Checks of what a log must keep: at its limits, and when calls overlap.
 import { deepStrictEqual, ok } from 'node:assert';
 
-import { type AepEvent, type WireEvent, wireEvent } from '@aepkit/envelope';
+import type { WireEvent } from '@aepkit/envelope';
 import type { EventLog, LogOffset, Replayed, ReplayFrom, ReplayHint } from '@aepkit/hub';
 import { wantsSession } from '@aepkit/hub/durable';
 import { replayRemaining } from '@aepkit/hub/internal';
 
+import { AWKWARD_NAMES, toHeartbeat, toRouted, variant } from './samples.js';
 import type { LogCheck, LogTrial } from './trial.js';
 
 /** One more than a log in memory keeps by default. */
@@ -13,27 +14,11 @@ const MANY_SESSIONS = 1001;
 /** Deeper sessions aren't filled. */
 const MAX_DEPTH = 10_000;
 const BATCH_EVENTS = 500;
-/** Names that a pattern, a collation or an index may get wrong. Some are under others. */
-const AWKWARD_NAMES = ['', '/1', '/a/b/c/d', '%_', `'"\\`, '\0', 'É😀', 'x'.repeat(700)];
 
 const range = (length: number): number[] => Array.from({ length }, (_, index) => index);
 const idsOf = (events: readonly WireEvent[]): string[] => events.map(({ event }) => event.id);
 const sessionOf = ({ event }: WireEvent): string => event.session ?? '';
 const eventsOf = (steps: readonly Replayed[]) => steps.filter((step) => step.type === 'event');
-
-function variant(wire: WireEvent, changes: Partial<AepEvent>): WireEvent {
-  return wireEvent({ ...wire.event, ...changes });
-}
-
-/** An Event about an agent rather than a session (AEP-0001 §5.2). */
-function toHeartbeat({ event: { session: _session, seq: _seq, ...event } }: WireEvent): WireEvent {
-  return wireEvent({ ...event, id: `${event.id}-heartbeat`, type: 'agent.heartbeat' });
-}
-
-/** An Event about a session, which has no position in it (AEP-0003 §5). */
-function toRouted({ event: { seq: _seq, ...event } }: WireEvent): WireEvent {
-  return wireEvent({ ...event, type: 'attention.routed' });
-}
 
 async function appendAll(log: EventLog, events: readonly WireEvent[]): Promise<void> {
   for (let from = 0; from < events.length; from += BATCH_EVENTS) {

@@ -4,6 +4,8 @@ import type { CommittedBatch, EventLog, Hub, LogOffset, ReplayFrom } from '@aepk
 import { delay, systemTimers } from '@aepkit/utils';
 
 const POLL_INTERVAL_MS = 10;
+/** How far the store's clock may be behind ours. */
+export const CLOCK_TOLERANCE_MS = 5000;
 
 export type OpenLog = EventLog & { close?(): Promise<void> };
 
@@ -26,7 +28,7 @@ export interface LogCheck {
   readonly name: string;
   readonly rule: string;
   /** The check is skipped for a log that doesn't promise this. */
-  readonly needs?: 'durable' | 'deduplicatesAll' | 'shared';
+  readonly needs?: 'durable' | 'deduplicatesAll' | 'shared' | 'names' | 'findTime' | 'erase';
   readonly run: (log: EventLog, trial: LogTrial) => Promise<void>;
 }
 
@@ -65,6 +67,15 @@ export class LogTrial {
   async restart(): Promise<OpenLog> {
     await this.#closeLogs();
     return await this.open();
+  }
+
+  /**
+   * Returns the log as someone else would find it: in another process if it's shared, or else after
+   * a restart if it's durable.
+   */
+  async revisit(log: OpenLog): Promise<OpenLog> {
+    if (log.shared !== undefined) return await this.open();
+    return log.durable === true ? await this.restart() : log;
   }
 
   /** The same `seq` always gives the same id. */

@@ -1,7 +1,16 @@
 import { openHistory } from '@aepkit/history';
-import { type Commands, createRouter, type EventLog, memoryLog, type Sharing } from '@aepkit/hub';
+import {
+  type Commands,
+  createRouter,
+  type EventLog,
+  memoryLog,
+  type Names,
+  type Sharing,
+} from '@aepkit/hub';
+import { wantsSession } from '@aepkit/hub/durable';
 import { LogError, openFileLog } from '@aepkit/log-jsonl';
 import { openPostgresLog } from '@aepkit/log-postgres';
+import { gate } from '@aepkit/taxonomy';
 import { buildWire, tempDir } from '@aepkit/testkit';
 import { hasPostgres, startPostgres } from '@aepkit/testkit/postgres';
 import { expect, it, onTestFinished } from 'vitest';
@@ -30,6 +39,7 @@ const DURABLE = [
   'old-session',
 ];
 const DUPLICATES = ['old-duplicates', 'late-duplicates'];
+const OPERATING = ['names', 'names-race', 'find-time', 'erase', 'erase-prefixes', 'erase-overlap'];
 
 const EXAMPLE = '../../../docs/examples/toy-log/index.js';
 const toy = (await import(/* @vite-ignore */ EXAMPLE)) as {
@@ -54,14 +64,14 @@ function runOnly(name: string, target: LogTarget) {
 }
 
 it.each([
-  ['memory', () => memoryLog(), [...DURABLE, ...SHARED, ...ROUTER, ...DUPLICATES]],
+  ['memory', () => memoryLog(), [...DURABLE, ...SHARED, ...ROUTER, ...DUPLICATES, ...OPERATING]],
   ['files', openFileLog, [...SHARED, ...ROUTER]],
   [
     'files, with a small buffer,',
     ({ path }: { path: string }) => openFileLog({ path, buffer: 100, bufferBytes: 100_000 }),
     [...SHARED, ...ROUTER],
   ],
-  ['SQLite', openHistory, [...SHARED, ...ROUTER]],
+  ['SQLite', openHistory, [...SHARED, ...ROUTER, ...OPERATING]],
 ])('the log in %s keeps the contract', async (_, open, skipped) => {
   await using dir = await tempDir();
   expect(await check(() => open({ path: dir.file('log') }))).toEqual({
@@ -74,7 +84,7 @@ it('the example of a shared log keeps the contract', async () => {
   const engine = toy.createEngine();
   expect(await check(() => toy.openToyLog(engine))).toEqual({
     failed: [],
-    skipped: [...DURABLE, ...DUPLICATES].sort(),
+    skipped: [...DURABLE, ...DUPLICATES, ...OPERATING].sort(),
   });
 });
 
@@ -106,6 +116,63 @@ it('the log in PostgreSQL keeps all of the contract', async ({ skip }) => {
   });
   await expectCommonApi((options) => openPostgresLog({ url, password, ...options }));
 });
+
+/** Lowers Events as they're replayed, which is right unless a mistake is given. */
+function erasing(
+  log: EventLog,
+  {
+    keepsText = false,
+    ignoresDryRun = false,
+    covers = (name: string, prefix: string) => wantsSession({ sessionPrefixes: [prefix] }, name),
+  },
+): Pick<EventLog, 'erase' | 'replay'> {
+  const erased = new Set<string>();
+  return {
+    async erase(prefix, { dryRun = false } = {}) {
+      const steps = (await Array.fromAsync(log.replay({ type: 'all' }, log.offset()))).flat();
+      const events = steps
+        .flatMap((step) => (step.type === 'event' ? step.wire.event : []))
+        .filter(({ id, session = '' }) => covers(session, prefix) && !erased.has(id))
+        .filter(({ capture, data }) => capture !== 'none' || data !== undefined);
+      if (!dryRun || ignoresDryRun) for (const { id } of events) erased.add(id);
+      return { events: events.length, sessions: new Set(events.map((e) => e.session)).size };
+    },
+    async *replay(from, upTo, hint) {
+      for await (const chunk of log.replay(from, upTo, hint)) {
+        yield chunk.map((step) =>
+          step.type === 'event' && erased.has(step.wire.event.id) && !keepsText
+            ? { ...step, wire: gate(step.wire, 'none') }
+            : step,
+        );
+      }
+    },
+  };
+}
+
+it.each(['erase', 'erase-prefixes', 'erase-overlap'])(
+  'the check %s passes a log in memory that erases',
+  async (name) => {
+    const log = memoryLog();
+    const open = () => ({ ...log, ...erasing(log, {}) });
+    expect(await runOnly(name, { open })).toMatchObject({ result: 'passed' });
+  },
+);
+
+/** Names that are right unless calls overlap. */
+function racyNames(): Names {
+  const texts = new Map<string, string>();
+  const get = async (name: string) => texts.get(name);
+  return {
+    get,
+    list: async () => texts,
+    async compareAndSet(name, expected, next) {
+      if ((await get(name)) !== expected) return false;
+      if (next === undefined) texts.delete(name);
+      else texts.set(name, next);
+      return true;
+    },
+  };
+}
 
 it.each<[string, (log: EventLog) => Partial<EventLog>]>([
   ['commit-order', (log) => ({ append: (batch) => log.append(batch.toReversed()) })],
@@ -171,6 +238,15 @@ it.each<[string, (log: EventLog) => Partial<EventLog>]>([
   ['late-duplicates', () => ({ deduplicatesAll: true })],
   ['old-session', () => ({ durable: true })],
   ['restart-cursor', () => ({ durable: true })],
+  ['names', () => ({ names: { ...racyNames(), list: async () => new Map() } })],
+  ['names', () => ({ names: racyNames(), durable: true })],
+  ['erase', (log) => erasing(log, { keepsText: true })],
+  ['erase', (log) => erasing(log, { ignoresDryRun: true })],
+  ['erase-prefixes', (log) => erasing(log, { covers: (name, start) => name.startsWith(start) })],
+  ['erase-overlap', (log) => erasing(log, { keepsText: true })],
+  ['names-race', () => ({ names: racyNames() })],
+  ['find-time', () => ({ findTime: async () => Date.now() })],
+  ['find-time', () => ({ findTime: async () => undefined })],
 ])('the check %s catches a log that breaks its rule', async (name, mistake) => {
   const open = () => {
     const log = memoryLog({ maxSessions: 1000 });

@@ -36,6 +36,9 @@ describe('a cluster of three servers', () => {
     expect(results.filter(({ result }) => result !== 'passed')).toMatchObject([
       { name: 'old-duplicates', result: 'skipped' },
       { name: 'late-duplicates', result: 'skipped' },
+      { name: 'erase', result: 'skipped' },
+      { name: 'erase-prefixes', result: 'skipped' },
+      { name: 'erase-overlap', result: 'skipped' },
     ]);
     const { streams } = await administer(nats);
     for (const name of ['aepkit', 'aepkit_state']) {
