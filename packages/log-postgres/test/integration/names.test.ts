@@ -37,6 +37,20 @@ describe('what named consumers need (needs an installed server)', { timeout: 120
     expect(await log.names.list()).toEqual(new Map([['mail', 'here']]));
   });
 
+  it('gives each save in a group its own result, while another process saves the same names', async () => {
+    const logs = [await open(), await open()] as const;
+    const names = Array.from({ length: 300 }, (_, index) => `worker-${index}`);
+    await Promise.all(names.map((name) => logs[0].names.compareAndSet(name, undefined, 'old')));
+    const save = async (index: 0 | 1, ordered: string[]) => {
+      const saves = ordered.map((name) => logs[index].names.compareAndSet(name, 'old', `${index}`));
+      const results = await Promise.all(saves);
+      return ordered.filter((_, at) => results[at]).map((name) => [name, `${index}`] as const);
+    };
+    const won = (await Promise.all([save(0, names), save(1, names.toReversed())])).flat();
+    expect(won).toHaveLength(names.length);
+    expect(await logs[0].names.list()).toEqual(new Map(won));
+  });
+
   it('reads past the same heartbeats only once, unless a failover has undone them', async () => {
     await open();
     let searches = 0;

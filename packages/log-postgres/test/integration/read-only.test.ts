@@ -39,6 +39,9 @@ describe('a server that becomes read-only', { timeout: 120_000 }, () => {
       await expect(log.append([buildWire({ seq: 1 })])).rejects.toMatchObject(REFUSAL);
       expect(await log.resolveCursor(cursor)).toEqual({ offset: 0, hasGap: false });
       expect(await readAll(log)).toHaveLength(1);
+      expect(await log.names.list()).toEqual(new Map());
+      await expect(log.names.compareAndSet('mail', 'a', 'b')).rejects.toMatchObject(REFUSAL);
+      await expect(log.erase(buildWire().event.session!)).rejects.toMatchObject(REFUSAL);
     }
 
     await server.setReadOnly(false);

@@ -19,7 +19,9 @@ async function compete(address: string): Promise<void> {
       for (let seq = 0; seq < 50; seq += 1) {
         await log.append([buildWire({ session: `s${index}`, seq })]);
         await log.setBookmark('place', String(seq));
+        await log.names.compareAndSet('mail', await log.names.get('mail'), `${index} ${seq}`);
       }
+      expect(await log.erase(`s${index}`)).toEqual({ events: 50, sessions: 1 });
     }),
   );
   for (const log of logs) await log.shared.sync();
