@@ -73,6 +73,9 @@ export const STEERED_LINES: readonly string[] = [
   toLine('steered', 1, { agent: 'scribe' }),
 ];
 
+/** A log that can erase keeps it without its text. */
+export const ERASED_LINE: string = toLine('erased', 0, { agent: 'scribe' });
+
 /** No replay includes it, since it has no session. */
 export const HEARTBEAT: string = JSON.stringify({
   aep: '0.1',

@@ -8,6 +8,7 @@ import { createServer } from '@aepkit/server';
 import {
   AGENT,
   EARLY_LINES,
+  ERASED_LINE,
   HEARTBEAT,
   LATE_LINES,
   LIVE_LINES,
@@ -39,7 +40,13 @@ export interface FrozenLog {
   readonly bookmark: string;
   /** The offset of a loss that an upstream has reported. */
   readonly loss: number | undefined;
+  /** The log's `names`, if it had that member. */
+  readonly names?: Readonly<Record<string, string>> | undefined;
+  /** The replay of a session that has been erased, if the log could do that. */
+  readonly erased?: readonly string[] | undefined;
 }
+
+const NAMES = { 'mail/0': 'A NUL \0, half a pair \ud83d and 日本語', 'größe 😀': '' };
 
 /** The flags of the two readers that keep a file. */
 export const TAIL = ['--state', 'readers/tail.json'];
@@ -60,6 +67,9 @@ export async function fillLog(log: Log): Promise<FrozenLog> {
     await events.missed({ session: 'lost', epoch: 0, seq: 5 });
     return await events.findLoss(0);
   });
+
+  const names = await withLog(log, saveNames);
+  const erased = await withLog(log, eraseSession);
 
   let bookmark = '';
   {
@@ -99,7 +109,34 @@ export async function fillLog(log: Log): Promise<FrozenLog> {
     steered: await tailSteered(reader),
     bookmark,
     loss,
+    names,
+    erased,
   };
+}
+
+async function saveNames({ names }: EventLog): Promise<FrozenLog['names']> {
+  if (names === undefined) return undefined;
+  for (const [name, text] of Object.entries({ ...NAMES, deleted: 'gone' })) {
+    await names.compareAndSet(name, undefined, text);
+  }
+  await names.compareAndSet('deleted', 'gone', undefined);
+  return NAMES;
+}
+
+async function eraseSession(events: EventLog): Promise<FrozenLog['erased']> {
+  if (events.erase === undefined) return undefined;
+  await events.append([parseEvent(ERASED_LINE)]);
+  await events.erase('erased');
+  return await readErased(events);
+}
+
+export async function readErased(events: EventLog): Promise<string[]> {
+  const chunks = await Array.fromAsync(events.replay({ type: 'all' }, events.offset()));
+  return chunks
+    .flat()
+    .flatMap((step) => (step.type === 'event' ? step.wire : []))
+    .filter(({ event }) => event.session === 'erased')
+    .map(({ json }) => json);
 }
 
 export async function withLog<T>(log: Log, use: (events: EventLog) => Promise<T>): Promise<T> {

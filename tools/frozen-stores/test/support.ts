@@ -3,14 +3,16 @@ import '@aepkit/testkit/home-guard';
 import { globSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 
+import { parseEvent } from '@aepkit/envelope';
 import { expect, onTestFinished } from 'vitest';
 
-import { toLine } from '../src/events.ts';
+import { ERASED_LINE, toLine } from '../src/events.ts';
 import { FIXTURES, thaw } from '../src/frozen-files.ts';
 import { createHome, type Home } from '../src/home.ts';
 import {
   type FrozenLog,
   type Log,
+  readErased,
   readWithClient,
   readWithOnEvent,
   send,
@@ -82,6 +84,16 @@ export async function checkLog(log: Log, frozen: FrozenLog): Promise<void> {
 
   await withLog(log, async (opened) => {
     expect(await opened.findLoss(0)).toBe(frozen.loss);
+    // An older store has no names, but must be able to take one.
+    await opened.names?.compareAndSet('added', undefined, 'now');
+    if (opened.names !== undefined || frozen.names !== undefined) {
+      const names = Object.fromEntries((await opened.names?.list()) ?? []);
+      expect(names).toEqual({ ...frozen.names, added: 'now' });
+    }
+    if (frozen.erased !== undefined) {
+      expect(await opened.append([parseEvent(ERASED_LINE)])).toEqual(['duplicate']);
+      expect(await readErased(opened)).toEqual(frozen.erased);
+    }
     const unhandled = events.slice(handled.onEvent).map(idOf);
     const ids = await readWithOnEvent(opened, unhandled.length, []);
     expect(ids.toSorted()).toEqual(unhandled.toSorted());
