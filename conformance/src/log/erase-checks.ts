@@ -57,7 +57,8 @@ export const ERASE_CHECKS: readonly LogCheck[] = [
       // Only a durable log has to store the first, which has no position and follows none.
       const events = createMixture(trial).slice(first.durable === true ? 0 : 1);
       await first.append(events);
-      const [cursor, end] = [first.cursor(), first.offset()];
+      const cursor = first.cursor();
+      const end = first.offset();
       const positions = [{ session, epoch: 0, seq: 0 }];
       const starts: ReplayFrom[] = [start, { type: 'all' }, { type: 'positions', positions }];
       const readAll = (log: EventLog) =>

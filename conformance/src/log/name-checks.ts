@@ -74,7 +74,9 @@ export const NAME_CHECKS: readonly LogCheck[] = [
       );
       let current: string | undefined;
       for (const round of ['create', 'change', 'delete']) {
-        const texts = racers.map((_, index) => (round === 'delete' ? undefined : round + index));
+        const texts = racers.map((_, index) =>
+          round === 'delete' ? undefined : `${round} ${index}`,
+        );
         const results = await Promise.all(
           racers.map((names, index) => names.compareAndSet(session, current, texts[index])),
         );

@@ -15,8 +15,8 @@ interface Search {
 }
 
 /**
- * Implements `EventLog.findTime`. The same offsets are asked for on every scrape, and a large commit
- * or days of heartbeats can follow one, so each search continues where the last one ended.
+ * Implements `EventLog.findTime`. The same offsets are asked for on every scrape, and a large
+ * commit or days of heartbeats can follow one, so each search continues where the last one ended.
  */
 export function createFindTime(reader: Reader): NonNullable<EventLog['findTime']> {
   const inTurn = serial();

@@ -1,5 +1,5 @@
 // An Event's text is in `events`, and for an hour its resends are in `repeats`. No process caches
-// either. Each page is one statement, which locks nothing that a commit needs.
+// either. Each page is one statement, whose locks no commit waits for.
 import { hasSessionPrefix } from '@aepkit/envelope/internal';
 import type { Erased, LogOffset } from '@aepkit/hub';
 import { LogEvent } from '@aepkit/hub/internal';
@@ -23,9 +23,9 @@ interface Row extends PageRow {
 }
 
 /**
- * Replaces the texts $2 with $3 at the offsets $1, which are from $4 to $5. The old text is compared
- * because a failover can give its offset to another Event. Retention and other erasures change the
- * same rows in another order, so the lock makes them take turns, rather than deadlock.
+ * Replaces the texts $2 with $3 at the offsets $1, which are from $4 to $5. The old text is
+ * compared because a failover can give its offset to another Event. Retention and other erasures
+ * change the same rows in another order, so the lock makes them take turns, rather than deadlock.
  */
 const replaceIn = (table: string): string => `
   UPDATE aepkit.${table} AS stored
@@ -51,21 +51,23 @@ const NEXT_REPEATS = limitBytes(`
   ORDER BY pos
   LIMIT $3`);
 
-const END = 'SELECT pos FROM aepkit.head';
-
 /** Implements `EventLog.erase`. */
 export async function erase(prefix: string, context: EraseContext): Promise<Erased> {
   const { dryRun, select, write } = context;
-  const [{ pos: end = 0 } = {}] = await select<{ pos: LogOffset }>(END);
+  const end = await readEnd(select);
   if (dryRun) return await eraseEvents(prefix, end, context);
 
   // Resends go first: they aren't counted, so after a crash a dry run wouldn't show them.
   await eraseRepeats(prefix, 0, end, context);
   const erased = await eraseEvents(prefix, end, context);
   // The lock waits for a commit in flight, the last one that could store a resend with its text.
-  const [{ pos: last = 0 } = {}] = await write<{ pos: LogOffset }>(`${END} FOR UPDATE`);
-  await eraseRepeats(prefix, end, last, context);
+  await eraseRepeats(prefix, end, await readEnd(write, 'FOR UPDATE'), context);
   return erased;
+}
+
+async function readEnd(query: Query, lock = ''): Promise<LogOffset> {
+  const [head] = await query<{ pos: LogOffset }>(`SELECT pos FROM aepkit.head ${lock}`);
+  return head?.pos ?? 0;
 }
 
 async function eraseEvents(prefix: string, end: LogOffset, context: EraseContext): Promise<Erased> {
@@ -99,7 +101,7 @@ async function eraseRepeats(
   }
 }
 
-/** Returns the rows under the prefix that lowering changes, and stores them unless it's a dry run. */
+/** Lowers the rows under the prefix, unless it's a dry run. Returns those that this changes. */
 async function lower<Stored extends Row>(
   sql: string,
   page: readonly Stored[],
