@@ -8,6 +8,7 @@ export const PREFIXES = 'aepkit.prefixes';
 const MAX_PREFIXES = 100;
 
 /** What {@link parsePrefixes} accepts, for error messages. */
+// eslint-disable-next-line @typescript-eslint/no-inferrable-types -- isolatedDeclarations needs it
 export const PREFIXES_SHAPE: string = `a list of 1 to ${MAX_PREFIXES} non-empty strings`;
 
 /** Returns the prefixes as `hasSessionPrefix` takes them, or `undefined` if they're malformed. */

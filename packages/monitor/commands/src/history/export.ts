@@ -8,8 +8,8 @@ import {
   filterCommand,
   findEndpoint,
   type FlagsOf,
-  SINCE_FLAG,
   selectEvents,
+  SINCE_FLAG,
   UNTIL_FLAG,
   UsageError,
 } from '@aepkit/commands';
