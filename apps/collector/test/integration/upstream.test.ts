@@ -4,12 +4,12 @@ import { startRelay } from '@aepkit/relay';
 import { buildSession, buildWire, tempDir, watchLogger } from '@aepkit/testkit';
 import { expect, it, onTestFinished, vi } from 'vitest';
 
-import { post, start } from '../support.js';
+import { post, replay, start } from '../support.js';
 
 /** Starts a collector, and waits until it reads from its upstream. */
-async function startBelow({ url }: { readonly url: string }, data: string) {
+async function startBelow({ url }: { readonly url: string }, data: string, settings = {}) {
   const { logger, until, messages } = watchLogger();
-  const collector = await start({ upstream: [url], data }, { logger });
+  const collector = await start({ upstream: [url], data, ...settings }, { logger });
   await until(/^reading from upstream/);
   return { collector, messages };
 }
@@ -49,4 +49,50 @@ it('a restarted link gets exactly what it missed, including a late Event and 1,2
   await expect.poll(() => collector.stats().admitted, { timeout: 30_000 }).toBe(1201);
   expect(top.stats().delivered).toBe(1203);
   expect(messages.filter(([text]) => text.includes('missing'))).toEqual([]);
+});
+
+it('a wider filter fills in the earlier Events of a session, without reporting a gap', async () => {
+  await using dir = await tempDir();
+  const top = await start({ data: dir.file('top') });
+  const events = buildSession(6).map(({ event }, seq) =>
+    buildWire({ ...event, severity: seq % 3 === 2 ? 'error' : 'info' }),
+  );
+  const texts = events.map(({ json }) => json);
+  const narrow = { 'upstream-filter': '{"severity":"error"}' };
+  const logged = [];
+  for (const [settings, sent, expected] of [
+    [narrow, events.slice(0, 3), [texts[2]]],
+    [narrow, events.slice(3), [texts[2], texts[5]]],
+    [{ 'upstream-filter': '{"severity":["error","info"]}' }, [], texts],
+  ] as const) {
+    if (sent.length > 0) await post(top.url, sent);
+    const { collector, messages } = await startBelow(top, dir.file('below'), settings);
+    await expect.poll(() => replay(collector.url)).toEqual(expected);
+    await collector.close();
+    logged.push(...messages.map(([text]) => text));
+  }
+  expect(logged.filter((text) => text.includes('missing'))).toEqual([]);
+});
+
+it('a link with the ceiling redacted gets text without secrets from an upstream that redacts', async () => {
+  await using dir = await tempDir();
+  const full = { 'local-read': 'full' } as const;
+  const top = await start({ ...full, data: dir.file('top'), 'redact-at': 'fan-out' });
+  const data = { tool: { name: 'deploy', call_id: 'c' }, error: { message: 'password=hunter2x' } };
+  await post(top.url, [buildWire({ type: 'tool.failed', capture: 'full', data })]);
+  const settings = { ...full, 'upstream-capture': 'redacted' };
+  const { collector, messages } = await startBelow(top, dir.file('below'), settings);
+
+  await expect
+    .poll(() => replay(collector.url))
+    .toEqual([expect.stringContaining('password=[REDACTED')]);
+  expect(messages.filter(([text]) => text.includes('--redact-at'))).toEqual([]);
+});
+
+it.each([
+  ['{"time":"x"}', /upstream-filter is invalid: .*time.*not filterable/],
+  ['type=tool.*', /upstream-filter is invalid: .*Use JSON/],
+])('a collector refuses to start with the upstream filter %s', async (filter, message) => {
+  await using dir = await tempDir();
+  await expect(start({ data: dir.path, 'upstream-filter': filter })).rejects.toThrow(message);
 });

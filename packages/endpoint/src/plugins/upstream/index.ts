@@ -3,6 +3,7 @@ import { definePlugin, defineService } from '@aepkit/plugin';
 import { CHAIN_MEMBER, chainToJson, LocalChain } from './chain.js';
 import { Link, type LinkState } from './link.js';
 import { loadUpstreams } from './load-upstreams.js';
+import { loadSelection } from './selection.js';
 import { settings } from './settings.js';
 
 export type { LinkState } from './link.js';
@@ -12,17 +13,19 @@ export const UPSTREAMS = defineService<() => ReadonlyMap<string, LinkState>>(
   '@aepkit/endpoint/upstreams',
 );
 
-/** Reads all Events from the endpoints in the `upstream` setting. */
+/** Reads Events from the endpoints in the `upstream` setting. */
 export const upstreamPlugin = definePlugin({
   name: 'upstream',
   settings,
   provides: [UPSTREAMS],
   async check(values) {
+    loadSelection(values);
     await loadUpstreams(values);
   },
   async setup(host, values) {
     const { hub, logger, ignored, store } = host;
     const upstreams = await loadUpstreams(values);
+    const selection = loadSelection(values);
     const chain = new LocalChain(host.id);
     let links: readonly Link[] = [];
 
@@ -38,12 +41,17 @@ export const upstreamPlugin = definePlugin({
     return {
       ready() {
         const asOwner = values['upstream-as-owner'];
-        const shared = { asOwner, chain, hub, logger, ignored, events: store.events };
+        const shared = { asOwner, selection, chain, hub, logger, ignored, events: store.events };
         links = upstreams.map((upstream) => new Link({ ...shared, upstream }));
       },
       describe() {
         if (links.length === 0) return undefined;
-        return `reading from ${links.map(({ url }) => url).join(', ')}`;
+        const { filter, capture } = selection;
+        const limits = [filter && `only ${filter}`, capture && `at most ${capture}`].filter(
+          Boolean,
+        );
+        const urls = links.map(({ url }) => url).join(', ');
+        return `reading from ${urls}${limits.length > 0 ? ` (${limits.join(', ')})` : ''}`;
       },
       async stop() {
         await Promise.all(links.map((link) => link.close()));

@@ -23,7 +23,7 @@ const TOKEN = /^[A-Za-z0-9._~+/-]+=*$/;
  * @throws {@link EndpointError} if a URL, a token or the token file is unusable
  */
 export async function loadUpstreams(
-  values: Omit<Values<typeof settings>, 'upstream-as-owner'>,
+  values: Pick<Values<typeof settings>, 'upstream' | 'upstream-token' | 'upstream-token-file'>,
 ): Promise<readonly Upstream[]> {
   const urls = values.upstream.map(parseBaseUrl);
   const duplicate = urls.find((url, index) => urls.indexOf(url) !== index);

@@ -12,6 +12,7 @@ import { defined } from '@aepkit/utils';
 
 import { type Chain, type LocalChain, readChain } from './chain.js';
 import { type Upstream, upstreamError } from './load-upstreams.js';
+import type { Selection } from './selection.js';
 
 /**
  * Fetches an upstream's discovery document, checks that it's usable, and adds it to `chain`.
@@ -91,18 +92,19 @@ interface OpenUpstreamOptions {
   readonly id: string;
   /** Where to resume. */
   readonly positions: PositionStore;
+  readonly selection: Selection;
 }
 
 /**
- * Subscribes to everything an upstream has, preferring WebSocket over SSE. Redeliveries are passed
+ * Subscribes to stored and new Events, preferring WebSocket over SSE. Redeliveries are passed
  * through (AEP-0003 §5). It connects as a consumer, so that it doesn't claim any sessions.
  */
 export function openUpstream(
   { url, endpoints }: Discovery,
-  { token, id, positions }: OpenUpstreamOptions,
+  { token, id, positions, selection: { filter, capture } }: OpenUpstreamOptions,
 ): UpstreamStream {
   const clientOptions = defined({ ...RETRY_MS, token, endpoints });
-  const subscribeOptions = { from: 'all', redeliveries: true, positions } as const;
+  const subscribeOptions = { filter, capture, from: 'all', redeliveries: true, positions } as const;
   if (endpoints.socket !== undefined) {
     const client = connect(url, {
       ...clientOptions,

@@ -1,3 +1,5 @@
+import { hash } from 'node:crypto';
+
 import type { PositionStore, SavedPosition } from '@aepkit/client/http';
 import { comparePositions, positionOf, sessionKey } from '@aepkit/envelope';
 import type { LogOffset } from '@aepkit/hub';
@@ -9,6 +11,8 @@ import { BoundedMap } from '@aepkit/utils';
 const RECENT_OFFSETS = 100_000;
 /** As many as a client keeps track of. */
 const MAX_SESSIONS = 10_000;
+/** Stands for the digest of a filter, if there's none. */
+const UNFILTERED = 'all';
 
 export type ProgressLog = Pick<
   ReadableLog,
@@ -18,19 +22,26 @@ export type ProgressLog = Pick<
 export interface ProgressOptions {
   readonly log: ProgressLog;
   readonly url: string;
+  readonly filter: string | undefined;
   readonly hasCursors: boolean;
   /** Resolves to whether the log has every Event that the link has read so far. */
   readonly flush: () => Promise<boolean>;
   readonly onError: (error: unknown) => void;
 }
 
-/** How far a link has read its upstream. The cursor is kept in the log, behind its Events. */
+/**
+ * How far a link has read its upstream. The cursor is kept in the log, behind its Events. Once a
+ * link has had a filter, its bookmark is `CURSOR DIGEST OFFSET`: the cursor, the filter that it's
+ * valid for, and our log's offset when that filter was set.
+ */
 export class Progress implements PositionStore {
   positions: readonly SavedPosition[] = [];
   readonly #options: ProgressOptions;
   readonly #name: string;
   #cursor: string | undefined;
   #storedCursor: string | undefined;
+  /** The bookmark's words after the cursor. */
+  #scope: readonly string[] = [];
 
   private constructor(options: ProgressOptions) {
     this.#options = options;
@@ -38,15 +49,25 @@ export class Progress implements PositionStore {
   }
 
   static async restore(options: ProgressOptions): Promise<Progress> {
-    const { log, hasCursors } = options;
+    const { log, filter, hasCursors } = options;
     const progress = new Progress(options);
-    progress.#storedCursor = await log.bookmark(progress.#name);
-    progress.#cursor = progress.#storedCursor;
+    const [cursor, ...scope] = (await log.bookmark(progress.#name))?.split(' ') ?? [];
+    const digest = filter === undefined ? UNFILTERED : hash('sha256', filter, 'base64url');
+    if (digest === (scope[0] ?? UNFILTERED)) {
+      progress.#scope = scope;
+      progress.#storedCursor = cursor;
+      progress.#cursor = cursor === '' ? undefined : cursor;
+    } else {
+      progress.#scope = [digest, String(log.offset())];
+      await progress.#store('');
+    }
     // Positions stand in for a cursor, and show which sessions a gap has hit. A link without a
     // cursor may still have run before, so it can only start over and fill any holes if the log
     // recognizes all of its Events.
     const startsOver = hasCursors && log.deduplicatesAll === true && progress.#cursor === undefined;
-    if (!startsOver) progress.positions = await readPositions(log);
+    // The positions of an earlier filter's Events would skip some of this one's, or look like gaps.
+    const start = Number(progress.#scope[1] ?? 0);
+    if (!startsOver) progress.positions = await readPositions(log, start);
     return progress;
   }
 
@@ -63,24 +84,29 @@ export class Progress implements PositionStore {
   }
 
   async saveCursor(text: string): Promise<void> {
-    const { log, flush, onError } = this.#options;
     this.#cursor = text;
     // The rest of the text names later Events. It isn't worth a write, as the log drops repeats.
     const [cursor = ''] = text.split(' ');
-    if (cursor === this.#storedCursor || !(await flush())) return;
+    if (cursor === this.#storedCursor || !(await this.#options.flush())) return;
+    await this.#store(cursor);
+  }
+
+  async #store(cursor: string): Promise<void> {
+    const { log, onError } = this.#options;
     this.#storedCursor = cursor;
     // After a failure, the log still has an earlier cursor, which is just as safe.
-    await log.setBookmark(this.#name, cursor).catch(onError);
+    await log.setBookmark(this.#name, [cursor, ...this.#scope].join(' ')).catch(onError);
   }
 }
 
-/** Returns the highest position of each recently active session. */
-async function readPositions(log: ProgressLog): Promise<SavedPosition[]> {
+/** Returns the highest position of each recently active session, among the Events after `start`. */
+async function readPositions(log: ProgressLog, start: LogOffset): Promise<SavedPosition[]> {
   const upTo = log.offset();
+  if (start >= upTo) return [];
   // Offsets can be far apart, so look further back until there are enough Events.
   for (let span = RECENT_OFFSETS; ; span *= 2) {
-    const { positions, events } = await readRange(log, Math.max(0, upTo - span), upTo);
-    if (events >= MAX_SESSIONS || span >= upTo) return positions;
+    const { positions, events } = await readRange(log, Math.max(start, upTo - span), upTo);
+    if (events >= MAX_SESSIONS || span >= upTo - start) return positions;
   }
 }
 

@@ -1,8 +1,23 @@
-import { boolean, list, string } from '@aepkit/config';
+import { boolean, choice, list, string } from '@aepkit/config';
+import { CAPTURES } from '@aepkit/envelope';
 
 export const settings = {
   upstream: list({
     help: 'URLs of collectors and relays to read from, such as `http://127.0.0.1:8787`.',
+  }),
+  'upstream-filter': {
+    ...string({
+      guardsAccess: true,
+      help: 'Filter for the Events to copy, such as `{"type":"tool.*"}`. After a change, upstreams are read again from the start.',
+    }),
+    placeholder: 'json',
+    expected: `a filter's JSON in a string, such as '{"type":"tool.*"}'`,
+  },
+  'upstream-capture': choice({
+    guardsAccess: true,
+    values: CAPTURES,
+    default: 'full',
+    help: 'Highest capture level to copy. With `redacted`, `full` Events only keep their text if the upstream has `redact-at`.',
   }),
   'upstream-token-file': string({
     path: true,

@@ -12,6 +12,7 @@ import { CHAIN_MEMBER, chainToJson, LocalChain } from '../../../src/plugins/upst
 import { Link } from '../../../src/plugins/upstream/link.js';
 import * as upstreams from '../../../src/plugins/upstream/open-upstream.js';
 import { Progress } from '../../../src/plugins/upstream/progress.js';
+import { loadSelection } from '../../../src/plugins/upstream/selection.js';
 
 afterEach(() => void vi.restoreAllMocks());
 
@@ -26,7 +27,7 @@ function upstreamReadsFrom(id: string): void {
 }
 
 /** Opens a link of the endpoint `me`. The test gives it items, and moves its clock. */
-async function openLink(events: EventLog = memoryLog()) {
+async function openLink(events: EventLog = memoryLog(), settings = {}) {
   vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'performance'] });
   let items = new PassThrough({ objectMode: true });
   const open = vi.spyOn(upstreams, 'openUpstream').mockImplementation(() => {
@@ -42,6 +43,11 @@ async function openLink(events: EventLog = memoryLog()) {
   const ignored = { add: vi.fn() };
   const link = new Link({
     upstream: { url: 'http://127.0.0.1:1/', token: 'token' },
+    selection: loadSelection({
+      'upstream-filter': undefined,
+      'upstream-capture': 'full',
+      ...settings,
+    }),
     hub,
     chain,
     events,
@@ -245,7 +251,13 @@ it("a link to an upstream without cursors resumes each source from what's left i
   const log = { ...memoryLog(new ReplayBuffer({ perSession: 1 })), deduplicatesAll: true };
   const other = buildWire({ seq: 0, source: 'aep://test/agent/a2' });
   await log.append([buildWire({ seq: 0 }), buildWire({ seq: 1 }), other]);
-  const options = { url: '', hasCursors: false, flush: vi.fn(), onError: vi.fn() };
+  const options = {
+    url: '',
+    filter: undefined,
+    hasCursors: false,
+    flush: vi.fn(),
+    onError: vi.fn(),
+  };
   expect((await Progress.restore({ log, ...options })).load()).toMatchObject([
     { seq: 1 },
     { seq: 0 },
@@ -264,11 +276,62 @@ it('a link finds its positions in a log whose offsets are far apart', async () =
         upTo / 1e6,
       ),
   };
-  const options = { url: '', hasCursors: false, flush: vi.fn(), onError: vi.fn() };
+  const options = {
+    url: '',
+    filter: undefined,
+    hasCursors: false,
+    flush: vi.fn(),
+    onError: vi.fn(),
+  };
   expect((await Progress.restore({ log, ...options })).load()).toMatchObject([
     { seq: 4 },
     { seq: 7 },
   ]);
+});
+
+it('a link applies its filter and its ceiling to an upstream that ignores them', async () => {
+  const settings = {
+    'upstream-filter': '{"session":"wanted","capture":"full"}',
+    'upstream-capture': 'redacted',
+  };
+  const { link, hub, give, messages } = await openLink(memoryLog(), settings);
+  const data = { phase: 'test', message: 'hunter2' };
+  const events = [
+    buildWire({ session: 'other' }),
+    buildWire({ session: 'wanted', type: 'progress.status', capture: 'full', data }),
+    buildWire({ session: 'wanted', capture: 'redacted' }),
+  ];
+  give(...events.map((wire): ResumeItem => ({ type: 'event', ...wire, replaces: false })));
+  await link.close();
+
+  const stored = hub.ingest.mock.calls.flatMap(([batch]) => batch as WireEvent[]);
+  expect(stored.map(({ event }) => [event.session, event.capture])).toEqual([
+    ['wanted', 'metadata'],
+    ['wanted', 'redacted'],
+  ]);
+  expect(stored[0]?.json).not.toContain('hunter2');
+  expect(messages.map(([text]) => text)).toContainEqual(expect.stringContaining('--redact-at'));
+});
+
+it('a link forgets its cursor and positions whenever its filter changes, and only then', async () => {
+  const { log } = bookmarkedLog('old');
+  const options = { log, url: 'http://127.0.0.1:1/', hasCursors: true, onError: vi.fn() };
+  const flush = () => Promise.resolve(true);
+  /** Restores a link that then copies one Event, and returns where it started. */
+  async function run(filter: string | undefined, session: string, cursor?: string) {
+    const progress = await Progress.restore({ ...options, filter, flush });
+    const start = [progress.loadCursor(), ...progress.load().map((saved) => saved.session)];
+    await log.append([buildWire({ session, seq: 5 })]);
+    if (cursor !== undefined) await progress.saveCursor(cursor);
+    return start;
+  }
+
+  expect(await run(undefined, 'a')).toEqual(['old']);
+  expect(await run('{"agent":"x"}', 'b')).toEqual([undefined]);
+  expect(await run('{"agent":"x"}', 'c', 'new')).toEqual([undefined, 'b']);
+  expect(await run('{"agent":"x"}', 'd')).toEqual(['new', 'b', 'c']);
+  expect(await run(undefined, 'e', 'last')).toEqual([undefined]);
+  expect(await run(undefined, 'f')).toEqual(['last', 'e']);
 });
 
 /** Opens a link whose hub rejects the session `taken`. `history` lists what it has done. */
