@@ -129,7 +129,7 @@ export class Exporter {
     this.#hasWarnedAboutFullCapture = true;
     this.#deps.logger.warn(
       { url: this.#deps.settings.url },
-      'otlp-capture is redacted, so Events that are stored in full are exported without their text',
+      'otlp-capture is redacted, so Events that are stored in full are exported without their text. For those from an upstream, set upstream-capture to redacted',
     );
   }
 }
