@@ -6,7 +6,7 @@ import { needs, skipUnless } from '@aepkit/testkit/system';
 import { replaceFile } from '@aepkit/utils/files';
 import { expect, it, onTestFinished, vi } from 'vitest';
 
-import { readTokenFile } from '../src/endpoint-access.js';
+import { parseTokens, readTokenFile } from '../src/endpoint-access.js';
 import { line, secret, serve } from './support.js';
 
 it('only the owner has the right of the owner, with another key at each start', async () => {
@@ -153,3 +153,10 @@ it.each([
     ]).toEqual([403, 403]);
   },
 );
+
+it('an AEP_TOKEN that is malformed or also in the token file is refused by that name', () => {
+  const file = line('ci', 'emit');
+  expect(() => parseTokens(file, secret('ci'))).toThrow(/^AEP_TOKEN .* named ci,/);
+  expect(() => parseTokens(file, 'short')).toThrow(/^AEP_TOKEN /);
+  expect(parseTokens(file, secret('other'))).toHaveLength(2);
+});

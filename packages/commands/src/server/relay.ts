@@ -1,16 +1,11 @@
 import { localUrl } from '@aepkit/access/internal/owner-token';
-import { endpointSettings } from '@aepkit/config';
 import { runEndpoint } from '@aepkit/endpoint';
 
 import type { Context } from '../context.js';
-import { createServerCommand, type Server } from './server-command.js';
+import { createServerCommand, DEPLOYMENT_FLAGS, type Server } from './server-command.js';
 
 const COMMON_FLAGS = {
-  host: ['address', `Address to listen on (default: ${endpointSettings.host.default})`],
-  upstream: ['urls', 'Collectors and relays to read from'],
-  'token-file': ['file', 'File with the tokens that may connect'],
-  'tls-cert': ['file', 'TLS certificate chain (PEM)'],
-  'tls-key': ['file', 'TLS private key (PEM)'],
+  ...DEPLOYMENT_FLAGS,
   plugins: ['names', 'Plugins to load, by package name or path'],
   'log-level': ['level', 'silent, error, warn, info or debug'],
 } as const;

@@ -1,11 +1,14 @@
-import { createServerCommand } from '@aepkit/commands/server';
+import { createServerCommand, DEPLOYMENT_FLAGS } from '@aepkit/commands/server';
 
 import type { MonitorContext, Servers } from '../context.js';
 import { checkUnreadSettings, rejectMonitorSettings } from './wrong-server.js';
 
 const COMMON_FLAGS = {
+  ...DEPLOYMENT_FLAGS,
   data: ['folder', 'Folder for the tokens and, by default, the Events'],
   store: ['place', 'Keep Events in this folder or database instead'],
+  'store-mb': ['n', 'Keep only the newest N MB (default: no limit)'],
+  'store-days': ['n', 'Keep only the last N days (default: no limit)'],
 } as const;
 
 export function collectorCommand(context: MonitorContext, servers: Servers) {
