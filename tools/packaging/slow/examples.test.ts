@@ -49,6 +49,7 @@ const RUN_ELSEWHERE = {
   // tools/scripts: walkthroughs
   'docs/kit/first-steps.md': 3,
   'docs/kit/packages.md': 1,
+  'docs/kit/process-events.md': 2,
   'packages/endpoint/docs/subscriptions.md': 2,
   // tools/site: schemas
   'docs/reference/schemas.md': 1,

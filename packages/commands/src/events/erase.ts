@@ -38,9 +38,8 @@ export function eraseCommand(context: Context) {
         context.say(`erasing the data of ${describe(found)} under ${quoteWord(prefix)}`);
         if (flags.yes !== true) await confirm(context);
       }
-      // After a crash, only files that no reader sees may be left to erase.
-      const isWanted = found.events > 0 || flags.yes === true;
-      const erased = isWanted ? await erase(context, endpoint, { prefix }) : found;
+      // Even if it found none: a crash can leave copies that no reader sees.
+      const erased = await erase(context, endpoint, { prefix });
       await context.print(flags.json === true ? JSON.stringify(erased) : summarize(erased, prefix));
     });
 }
