@@ -2,25 +2,22 @@
 // test/openapi.test.mjs provokes every response from a running server.
 import { CAPTURES, eventSchema } from '@aepkit/envelope';
 
+import { COLLECTOR_PATHS, COLLECTOR_SCHEMAS } from './openapi-collector.mjs';
+import {
+  count,
+  json,
+  query,
+  ref,
+  refusal,
+  string,
+  strings,
+  UNAUTHORIZED,
+  UNAVAILABLE,
+  WRONG_HOST,
+} from './openapi-parts.mjs';
+
 // Inside a document, these would give the schema a base URI of its own.
 const { $id: _id, $schema: _schema, ...Event } = eventSchema;
-
-const ref = (name) => ({ $ref: `#/components/schemas/${name}` });
-const json = (schema) => ({ 'application/json': { schema } });
-const string = (description) => ({ type: 'string', description });
-const count = (description) => ({ type: 'integer', minimum: 0, description });
-const strings = (description) => ({ type: 'array', items: { type: 'string' }, description });
-const query = (name, description, schema) => ({ name, in: 'query', description, schema });
-const refusal = (description) => ({ description, content: json(ref('Error')) });
-
-const UNAUTHORIZED = refusal('The token is missing or wrong.');
-const WRONG_HOST = refusal("The `Host` header isn't one of the server's names.");
-const UNAVAILABLE = {
-  ...refusal("The server is closing or overloaded, or can't reach its log. Try again."),
-  headers: {
-    'Retry-After': { description: 'Seconds to wait.', required: true, schema: { type: 'string' } },
-  },
-};
 
 const discover = (operationId) => ({
   operationId,
@@ -146,6 +143,7 @@ const streamEvents = {
 
 const schemas = {
   Event,
+  ...COLLECTOR_SCHEMAS,
   Receipt: {
     type: 'object',
     required: ['accepted'],
@@ -200,6 +198,7 @@ export const OPENAPI = {
     '/events': { post: sendEvents, get: discover('discoverAtEvents') },
     '/stream': { get: streamEvents },
     '/.well-known/aep': { get: discover('discover') },
+    ...COLLECTOR_PATHS,
   },
   components: { securitySchemes: { token: { type: 'http', scheme: 'bearer' } }, schemas },
 };

@@ -11,6 +11,7 @@ import { Ajv2020 } from 'ajv/dist/2020.js';
 import { expect, it, onTestFinished } from 'vitest';
 
 import { OPENAPI } from '../src/openapi.mjs';
+import { COLLECTOR_PATHS } from '../src/openapi-collector.mjs';
 
 const { schemas } = OPENAPI.components;
 const ajv = new Ajv2020({ strict: false, validateFormats: false });
@@ -84,9 +85,11 @@ async function send(route, { options, isClosing, query = '', ...changes }) {
   return result;
 }
 
-const operations = Object.entries(OPENAPI.paths).flatMap(([path, methods]) =>
-  Object.entries(methods).map(([method, operation]) => [`${method} ${path}`, operation]),
-);
+const operations = Object.entries(OPENAPI.paths)
+  .filter(([path]) => !Object.hasOwn(COLLECTOR_PATHS, path))
+  .flatMap(([path, methods]) =>
+    Object.entries(methods).map(([method, operation]) => [`${method} ${path}`, operation]),
+  );
 
 it('the description is valid OpenAPI', async () => {
   expect(await new Validator().validate(structuredClone(OPENAPI))).toEqual({ valid: true });
