@@ -52,6 +52,7 @@ export default {
     'apt-get',
     'bwrap',
     'cargo',
+    'duckdb',
     'jq',
     'mount',
     'nats-server',

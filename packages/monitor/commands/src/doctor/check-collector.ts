@@ -39,8 +39,9 @@ export async function findCollector(context: MonitorContext): Promise<Collector 
       : await (await findEndpoint(context, {})).getAddress();
     const health = await request(context, address, 'healthz', { timeoutMs: PROBE_TIMEOUT_MS });
     const failure = await findFailure(context, address, 'api/sessions?limit=1');
-    if (ownString(health, 'version') === undefined || failure?.cause.status !== 404)
+    if (ownString(health, 'version') === undefined || failure?.cause.status !== 404) {
       return undefined;
+    }
     return { ...address, advice: describeWatching(address.url) };
   } catch {
     // The monitor's checks say what's wrong with the address.
