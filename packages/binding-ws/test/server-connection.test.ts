@@ -33,7 +33,11 @@ describe('the opening', () => {
           filters: ['attr-match'],
           replay: { buffer: 10_000, all: true },
           capture: ['none', 'metadata', 'redacted', 'full'],
-          experimental: { 'aepkit.cursor': {}, 'aepkit.memory': { id: expect.any(String) } },
+          experimental: {
+            'aepkit.cursor': {},
+            'aepkit.prefixes': {},
+            'aepkit.memory': { id: expect.any(String) },
+          },
         },
       },
     ]);
