@@ -4,12 +4,13 @@ import { join } from 'node:path';
 
 import { connect } from '@aepkit/client/http';
 import { buildWire, launchNode, reservePort, tempDir } from '@aepkit/testkit';
-import { expect, it, onTestFinished } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 
 import { COLLECTOR, startCluster, token } from '../test/integration/cluster.js';
 
 const CONSUMER = join(import.meta.dirname, 'named-consumer.mjs');
 const ROUNDS = Number(process.env.FAULT_ROUNDS ?? 12);
+const FILTER = { type: 'tool.failed' };
 const PATIENT = { timeout: 120_000 };
 
 async function startOnFiles() {
@@ -47,9 +48,20 @@ it.each([
     return program;
   }
 
+  const readPlace = () =>
+    vi.waitFor(async () => {
+      const response = await fetch(`${url}/consumers?name=failures`, {
+        method: 'POST',
+        headers: { authorization: `Bearer ${token}` },
+        body: JSON.stringify({ filter: FILTER }),
+      });
+      expect(response.status).toBe(200);
+      return ((await response.json()) as { cursor: string }).cursor;
+    }, PATIENT);
+
   const sent: string[] = [];
   const stopSending = new AbortController();
-  const limits = { maxAttempts: Infinity, maxRetryMs: Infinity, maxBackoffMs: 200 };
+  const limits = { maxAttempts: Infinity, maxRetryMs: Infinity, maxBackoffMs: 500 };
   await using sender = connect(url, { token, ...limits });
   async function send(): Promise<void> {
     for (let seq = 0; !stopSending.signal.aborted; seq += 1) {
@@ -64,8 +76,10 @@ it.each([
 
   const serverFaults = Object.values<() => Promise<void>>(faults);
   for (let round = 0; round < ROUNDS; round += 1) {
+    const place = await readPlace();
     const consumer = startConsumer(round);
-    const goal = readHandled().length + 1 + Math.floor(Math.random() * 1500);
+    await expect.poll(readPlace, PATIENT).not.toBe(place);
+    const goal = readHandled().length + 1 + Math.floor(Math.random() * 300);
     await expect.poll(() => readHandled().length, PATIENT).toBeGreaterThan(goal);
     const fault = serverFaults[round % serverFaults.length]!();
     if (Math.random() < 0.5) await fault;
@@ -79,7 +93,6 @@ it.each([
   const countMissing = () => new Set(sent).difference(new Set(readHandled())).size;
   await expect.poll(countMissing, PATIENT).toBe(0);
   expect(await last.stop()).toMatchObject({ code: 0 });
-  // If no place had been saved, this would replay everything.
-  const rest = sender.subscribe({ name: 'failures', filter: { type: 'tool.failed' }, live: false });
+  const rest = sender.subscribe({ name: 'failures', filter: FILTER, live: false });
   expect(await Array.fromAsync(rest)).toEqual([]);
 });
