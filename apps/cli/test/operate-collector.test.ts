@@ -50,13 +50,17 @@ it('a name continues after --count, is listed with its filter, and can be delete
   expect((await aep.call(['consumers'])).stderr).toContain('there are no named consumers');
 });
 
-it.each(['--live', '--state s.json', '--since 1h', '--delivery replayable', 'a.jsonl'])(
-  '--name is refused with %s',
-  async (flags) => {
-    const result = await aep.call(['tail', '--name', 'w', ...flags.split(' ')]);
-    expect(result).toMatchObject({ code: 2, stderr: expect.stringContaining('--name') });
-  },
-);
+it.each([
+  '--live',
+  '--state s.json',
+  '--since 1h',
+  '--delivery replayable',
+  'a.jsonl',
+  '--session a/ --session b',
+])('--name is refused with %s', async (flags) => {
+  const result = await aep.call(['tail', '--name', 'w', ...flags.split(' ')]);
+  expect(result).toMatchObject({ code: 2, stderr: expect.stringContaining('--name') });
+});
 
 it('erase says how much it will erase, and needs a yes', async () => {
   await emit('cust-7', 'cust-7/a', 'cust-70/a');

@@ -2,6 +2,8 @@ import { writeFile } from 'node:fs/promises';
 
 import { type Client, connect as connectSocket, type SubscribeOptions } from '@aepkit/client';
 import { connect } from '@aepkit/client/http';
+import { addToChecksum } from '@aepkit/client/internal';
+import { dedupeKey } from '@aepkit/envelope';
 import { startRelay } from '@aepkit/relay';
 import { buildWire, type EventOverrides, tempDir } from '@aepkit/testkit';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
@@ -143,14 +145,53 @@ it('two processes with one name each get every Event, and the slower one keeps t
   expect(await read()).toBe('');
 });
 
-it('a last Event that the log lacks leaves the place at the cursor', async () => {
-  const { send, read, call } = await setup();
-  await send('ab');
-  await read();
-  await send('cd');
-  const { id, cursor } = await call('POST', 'w', {});
-  expect(await call('PUT', 'w', { id, cursor, lastKey: '1:xy' })).toMatchObject({ cursor });
+it('close() saves a replay whose Events have all arrived', async () => {
+  const { send, read, url } = await setup();
+  await send('abcd');
+  const client = connect(url(), { token: toToken('worker') });
+  const events = client.subscribe({ name: 'w', live: false })[Symbol.asyncIterator]();
+  await events.next();
+  // By the end of another request, the whole replay has arrived.
+  await read({ name: 'other' });
+  for (const _ of 'bc') await events.next();
+  await client.close();
   expect(await read()).toBe('cd');
+});
+
+// Capitals are acks. A resent one reaches a consumer, but isn't stored again.
+it.each([
+  { stored: 'bcd', handled: 'bc', left: 'd' },
+  { stored: 'bXYc', handled: 'bX', left: 'Yc' },
+  { stored: 'XYc', handled: 'X', left: 'Yc' },
+  { stored: 'bcYd', handled: 'bcX', left: 'Yd' },
+  { stored: 'bc', handled: 'z', left: 'bc' },
+  { stored: 'bcd', handled: 'c', left: 'bcd' },
+  { stored: 'bcd', handled: 'zc', left: 'bcd' },
+])('after $handled of the stored $stored, $left are left', async ({ stored, handled, left }) => {
+  const { send, read, call } = await setup();
+  const typeOf = (id: string) => (id < 'a' ? 'control.accepted' : 'progress.status');
+  await send('a');
+  await read();
+  for (const id of stored) await send(id, { type: typeOf(id) });
+  const events = [...handled].map((id) => buildWire({ id, type: typeOf(id), session: 's1' }).event);
+  const { id, cursor } = await call('POST', 'w', {});
+  const place = { lastKey: dedupeKey(events.at(-1)!), checksum: events.reduce(addToChecksum, '') };
+  await call('PUT', 'w', { id, cursor, ...place });
+  expect(await read()).toBe(left);
+});
+
+it.each([
+  ['a filter', { filter: { session: 's1' } }, 'worker'],
+  ['a prefix', { prefix: 's1' }, 'worker'],
+  ['a restricted token', {}, 'narrow'],
+])('nothing repeats after close() with %s', async (_, options, token) => {
+  const { send, read, url } = await setup();
+  for (const id of 'abcde') await send(id, { session: 'bd'.includes(id) ? 's2' : 's1' });
+  const client = connect(url(), { token: toToken(token) });
+  for await (const { id } of client.subscribe({ name: 'w', ...options })) {
+    if (id === 'c') await client.close();
+  }
+  expect(await read(options, token)).toBe('e');
 });
 
 it('a name keeps its filter and prefix, however they are written', async () => {

@@ -108,15 +108,16 @@ async function lower<Stored extends Row>(
   prefix: string,
   { dryRun, write }: EraseContext,
 ): Promise<Stored[]> {
-  const changed = page.flatMap((row) => {
+  const rows = page.flatMap((row) => {
     const wire = new LogEvent(row.json, row.pos);
     if (!hasSessionPrefix(wire.event.session, [prefix])) return [];
-    const lowered = gateTrusted(wire, 'none').json;
-    return lowered === row.json ? [] : [{ ...row, lowered }];
+    return [{ ...row, lowered: gateTrusted(wire, 'none').json }];
   });
-  if (dryRun || changed.length === 0) return changed;
-  const offsets = changed.map(({ pos }) => pos);
-  const texts = [changed.map(({ json }) => json), changed.map(({ lowered }) => lowered)];
+  const changed = rows.filter(({ json, lowered }) => lowered !== json);
+  if (dryRun || rows.length === 0) return changed;
+  // An Event that has no text is marked as erased too, since its resend can have some.
+  const offsets = rows.map(({ pos }) => pos);
+  const texts = [rows.map(({ json }) => json), rows.map(({ lowered }) => lowered)];
   await write(sql, offsets, ...texts, Math.min(...offsets), Math.max(...offsets));
   return changed;
 }

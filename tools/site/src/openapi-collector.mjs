@@ -64,9 +64,8 @@ const saveConsumer = {
     object(['id'], {
       id: string('From `openConsumer`.'),
       cursor: string('From the stream. Without one, the consumer only counts as seen.'),
-      lastKey: string(
-        'The last Event that you handled after that cursor: the length of its `source` in UTF-16 code units, a colon, its `source` and its `id`.',
-      ),
+      lastKey: string('With `checksum`, the Events that our client has handled since the cursor.'),
+      checksum: string('Other programs can leave both out, and then get those Events again.'),
     }),
   ),
   responses: { 200: success('The place.', 'Place'), ...REFUSALS, 404: UNKNOWN, 413: TOO_LARGE },

@@ -1,4 +1,5 @@
 import type { EndpointResponse } from '@aepkit/binding';
+import { type AepEvent, dedupeKey } from '@aepkit/envelope';
 import {
   backgroundTimers,
   coalesced,
@@ -14,9 +15,8 @@ import { isTemporaryStatus, refusalCode } from '@aepkit/utils/http';
 
 import { describeNetworkError } from '../diagnosis.js';
 import { ClientError, describeStatus, quoteEndpoint, rejectionError } from '../errors.js';
-import { type Bookmark, parseBookmark } from './bookmark.js';
+import { addToChecksum } from './bookmark.js';
 import type { Closed, Rejected } from './items.js';
-import type { PositionStore } from './positions.js';
 import { type ReconnectOptions, Reconnector } from './reconnector.js';
 
 const SAVE_INTERVAL_MS = 1000;
@@ -38,6 +38,14 @@ export type ConsumerTransport = (
   signal: AbortSignal,
 ) => Promise<EndpointResponse>;
 
+/** A cursor, and the Events that were handled after it, if any. */
+interface Place {
+  readonly cursor: string;
+  readonly lastKey?: string;
+  readonly checksum?: string;
+}
+
+type Attributes = Pick<AepEvent, 'type' | 'source' | 'id' | 'session'>;
 type Outage = Closed<'no-response' | 'unavailable'> & {
   readonly retryAfterMs?: number | undefined;
 };
@@ -54,36 +62,27 @@ export interface Subscriber {
   readonly name: string;
   /** Which Events it reads. */
   readonly selection: object;
-  /** Aborts at the end of the subscription. */
+  /** Aborts once the subscription has nothing more to yield. */
   readonly ended: AbortSignal;
   /** Takes each failure to open the name, and any refusal that ends the subscription. */
   readonly report: (item: Failure) => void;
 }
 
 /** Keeps a consumer's place on the endpoint, under its name. */
-export class NamedPlace implements PositionStore {
+export class NamedPlace {
   readonly #options: NameSettings & Subscriber;
   readonly #enqueue = serial();
   /** The endpoint's id for the consumer. Unset before it's open, and once it's lost. */
   #id: string | undefined;
-  #latest: Bookmark = { cursor: '' };
-  #saved: Bookmark = { cursor: '' };
+  #latest: Place = { cursor: '' };
+  #saved: Place = { cursor: '' };
 
   constructor(options: NameSettings & Subscriber) {
     this.#options = options;
   }
 
-  /** The endpoint's cursor is exact, so it needs no positions. */
-  load(): [] {
-    return [];
-  }
-
-  save(): void {
-    return undefined;
-  }
-
-  /** Opens the name, and waits for an endpoint that's down. */
-  async loadCursor(): Promise<string | undefined> {
+  /** Returns the saved cursor, and waits for an endpoint that's down. Undefined if it gives up. */
+  async open(): Promise<string | undefined> {
     const { selection, timers, retryRejected, ended, report } = this.#options;
     const retry = new Wakeup();
     const reconnector = new Reconnector(this.#options, () => retry.wake(), timers);
@@ -114,9 +113,16 @@ export class NamedPlace implements PositionStore {
     }
   }
 
-  saveCursor(text: string): void {
-    const { cursor, lastKey } = parseBookmark(text);
-    if (cursor !== '') this.#latest = { cursor, lastKey };
+  /** Call this once the Events before a cursor have been handled. */
+  reached(cursor: string): void {
+    // A reconnect repeats the cursor, but not the Events since.
+    if (cursor !== '' && cursor !== this.#latest.cursor) this.#latest = { cursor };
+  }
+
+  handled(event: Attributes): void {
+    const { cursor, checksum = '' } = this.#latest;
+    if (cursor === '' || event.session === undefined) return;
+    this.#latest = { cursor, lastKey: dedupeKey(event), checksum: addToChecksum(checksum, event) };
   }
 
   /** @throws {@link ClientError} `store-failed` if the exact place couldn't be saved */
@@ -152,7 +158,7 @@ export class NamedPlace implements PositionStore {
     }
   }
 
-  async #send(place: Bookmark, timeoutMs: number, signal?: AbortSignal) {
+  async #send(place: Place, timeoutMs: number, signal?: AbortSignal) {
     const result = await this.#request('PUT', { id: this.#id, ...place }, timeoutMs, signal);
     if (result.type !== 'done') return result;
     this.#saved = place;

@@ -30,8 +30,6 @@ export interface PositionStore {
   loadCursor?(): Promise<string | undefined> | string | undefined;
   /** Called with an opaque string as Events are processed, but never during `save`. */
   saveCursor?(cursor: string): Promise<void> | void;
-  /** @internal Called when the loop ends, for a store that saves in the background. */
-  flush?(): Promise<void>;
 }
 
 /**
@@ -113,7 +111,6 @@ export class ProcessedPositions {
   async flush(): Promise<void> {
     await this.#saving;
     if (this.#failure !== undefined) throw this.#failure;
-    await this.#store?.flush?.();
   }
 
   #mark(bookmark: Bookmark): void {

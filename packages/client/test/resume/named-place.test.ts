@@ -28,18 +28,23 @@ function setup(...responses: (EndpointResponse | Error)[]) {
 
 it('a place is saved once a second, with its last Event only if the cursor is the same', async () => {
   const { place, clock, takeSaves } = setup();
-  expect(await place.loadCursor()).toBe('c:1');
-  place.saveCursor('c:2  first');
-  place.saveCursor('c:3  second');
+  expect(await place.open()).toBe('c:1');
+  for (const id of ['2', '3']) {
+    place.reached(`c:${id}`);
+    place.handled({ type: 'tool.failed', source: 's', id, session: 's1' });
+  }
+  place.reached('c:3');
   await clock.advance(1000);
   expect(takeSaves()).toEqual([{ id: 'i', cursor: 'c:3' }]);
   await clock.advance(14_000);
-  expect(takeSaves()).toEqual([{ id: 'i', cursor: 'c:3', lastKey: 'second' }]);
+  expect(takeSaves()).toEqual([
+    { id: 'i', cursor: 'c:3', lastKey: '1:s3', checksum: expect.any(String) },
+  ]);
 });
 
 it('an idle consumer still reports now and then, until its end', async () => {
   const { place, clock, end, takeSaves } = setup();
-  await place.loadCursor();
+  await place.open();
   await clock.advance(30_000);
   expect(takeSaves()).toHaveLength(2);
   end.abort();
@@ -50,7 +55,7 @@ it('an idle consumer still reports now and then, until its end', async () => {
 
 it('opening waits for an endpoint that is down, and reports each attempt', async () => {
   const { place, clock, report } = setup(new TypeError('fetch failed'), DOWN, OK);
-  const opening = place.loadCursor();
+  const opening = place.open();
   await clock.advance(5000);
   expect(await opening).toBe('c:1');
   expect(report.mock.calls.flat()).toMatchObject([
@@ -61,7 +66,7 @@ it('opening waits for an endpoint that is down, and reports each attempt', async
 
 it('the end of the subscription ends that wait', async () => {
   const { place, clock, end } = setup(DOWN);
-  const opening = place.loadCursor();
+  const opening = place.open();
   await clock.advance(1);
   end.abort();
   expect(await opening).toBeUndefined();
@@ -73,7 +78,7 @@ it.each([
   { status: 200, body: {} },
 ])('an endpoint that answers $status without a place has no named consumers', async (response) => {
   const { place, report } = setup(response);
-  await place.loadCursor();
+  await place.open();
   expect(report.mock.calls.flat()).toMatchObject([{ type: 'rejected', code: 'not-offered' }]);
 });
 
@@ -84,8 +89,8 @@ it('a failed save is repeated, but a deleted name ends the subscription', async 
     ...passing,
     refusal(404, 'unknown-consumer'),
   );
-  await place.loadCursor();
-  place.saveCursor('c:2');
+  await place.open();
+  place.reached('c:2');
   await clock.advance(3000);
   expect(report).not.toHaveBeenCalled();
   await clock.advance(1000);
@@ -99,8 +104,8 @@ it.each([
   [[DOWN], 'store-failed'],
 ])('the last save has three attempts (%#)', async (responses, code) => {
   const { place, clock, end } = setup(OK, ...responses);
-  await place.loadCursor();
-  place.saveCursor('c:2');
+  await place.open();
+  place.reached('c:2');
   end.abort();
   const result = place.flush().catch((error: { code: string }) => error.code);
   await clock.advance(2000);

@@ -1,7 +1,8 @@
 // A consumer's place is a cursor, which is empty until the consumer has saved one.
+import { addToChecksum } from '@aepkit/client/internal';
 import { dedupeKey } from '@aepkit/envelope';
 import { attributesOf } from '@aepkit/envelope/internal';
-import type { LogOffset } from '@aepkit/hub';
+import type { LogOffset, ResolvedCursor } from '@aepkit/hub';
 import { isEvicted, resolveCursor, toCheckpoint } from '@aepkit/hub/internal';
 import type { ReadableLog } from '@aepkit/plugin';
 
@@ -22,50 +23,76 @@ export interface Lag {
   readonly hasGap: boolean;
 }
 
+/** What a consumer has handled since its cursor. */
+export interface Handled {
+  readonly lastKey: string;
+  readonly checksum: string;
+  /** Whether its subscription has an Event. */
+  readonly matches: (event: Attributes) => Promise<boolean>;
+}
+
+type Attributes = ReturnType<typeof attributesOf>;
+
 /**
- * Returns the place after the Event with `lastKey`, which a consumer handled after `cursor`. If
- * there's a gap, or no such Event, it stays at the cursor: that repeats Events, but skips none.
+ * Returns the place after the Events that a consumer has handled since `cursor`. If there's a gap,
+ * or the log has others there, as after a restore, it stays at the cursor: that repeats Events, but
+ * skips none.
  *
  * @throws RouteError if the cursor isn't one of this log
  */
 export async function findPlace(
   log: ReadableLog,
   cursor: string,
-  lastKey: string | undefined,
+  handled: Handled | undefined,
 ): Promise<Place> {
   // The consumer may have read its last Event from another replica.
-  if (lastKey !== undefined) await log.shared?.sync();
+  if (handled !== undefined) await log.shared?.sync();
   const start = await resolveCursor(log, cursor);
   if (start === undefined) throw httpError('invalid-request', "the cursor isn't one of this log");
-  const end = { cursor: log.cursor(), offset: log.offset() };
-  const offset =
-    lastKey === undefined || start.hasGap
-      ? undefined
-      : await findEvent(log, lastKey, start.offset, end.offset);
+  if (handled === undefined || start.hasGap) return { cursor, offset: start.offset };
+  const end = log.cursor();
+  const offset = await findEnd(readMatching(log, start.offset, handled), handled);
   return offset === undefined
     ? { cursor, offset: start.offset }
-    : { cursor: toCheckpoint(end.cursor, offset), offset };
+    : { cursor: toCheckpoint(end, offset), offset };
 }
 
-async function findEvent(
-  log: ReadableLog,
-  key: string,
-  after: LogOffset,
-  upTo: LogOffset,
+/** Returns the offset after the handled Events, if the log has them. */
+async function findEnd(
+  events: ReturnType<typeof readMatching>,
+  { lastKey, checksum }: Handled,
 ): Promise<LogOffset | undefined> {
+  let sum = '';
+  let end: LogOffset | undefined;
+  for await (const { event, offset } of events) {
+    // Commands and acks don't change the sum, so only `lastKey` says how many of them follow.
+    const next = addToChecksum(sum, event);
+    if (sum === checksum && next !== sum) break;
+    const isLast = dedupeKey(event) === lastKey;
+    if (next === checksum && (next !== sum || isLast)) end = offset;
+    if (isLast) break;
+    sum = next;
+  }
+  return end;
+}
+
+/** Reads up to the log's present end, and stops at an Event that's gone. */
+async function* readMatching(log: ReadableLog, after: LogOffset, { matches }: Handled) {
+  const chunks = log.replay({ type: 'offset', offset: after }, log.offset());
   let searched = 0;
   try {
-    for await (const chunk of log.replay({ type: 'offset', offset: after }, upTo)) {
+    for await (const chunk of chunks) {
       for (const step of chunk) {
-        if (step.type === 'event' && dedupeKey(attributesOf(step.wire)) === key) return step.offset;
+        if (step.type !== 'event') continue;
+        const event = attributesOf(step.wire);
+        if (await matches(event)) yield { event, offset: step.offset };
       }
       searched += chunk.length;
-      if (searched > MAX_SEARCHED_EVENTS) break;
+      if (searched > MAX_SEARCHED_EVENTS) return;
     }
   } catch (error) {
     if (!isEvicted(error)) throw error;
   }
-  return undefined;
 }
 
 /** Returns whether a saved cursor is further on than a place. One that a restore undid isn't. */
@@ -78,15 +105,15 @@ export async function measureLag(log: ReadableLog, cursor: string): Promise<Lag>
   const saved = await resolveCursor(log, cursor);
   const arrival = await log.findTime?.(saved?.offset ?? 0);
   const lagMs = arrival === undefined ? 0 : Math.max(0, Date.now() - arrival);
-  const hasGap =
-    cursor !== '' && (saved === undefined || saved.hasGap || (await isMissing(log, saved.offset)));
+  const hasGap = cursor !== '' && (saved === undefined || (await isMissing(log, saved)));
   return { lagSeconds: Math.round(lagMs / 1000), hasGap };
 }
 
 /** Returns whether retention has deleted Events after an offset, or an upstream has lost some. */
-async function isMissing(log: ReadableLog, offset: LogOffset): Promise<boolean> {
+async function isMissing(log: ReadableLog, { offset, hasGap }: ResolvedCursor): Promise<boolean> {
+  // On a quiet log, the place of a consumer that has had every Event expires too.
   if (offset >= log.offset()) return false;
-  if ((await log.findLoss(offset)) !== undefined) return true;
+  if (hasGap || (await log.findLoss(offset)) !== undefined) return true;
   const chunks = log.replay({ type: 'offset', offset }, log.offset())[Symbol.asyncIterator]();
   try {
     await chunks.next();

@@ -43,9 +43,12 @@ export function describeSelection({ filter, prefixes }: Selection): string {
   return (filter === '{}' ? 'all Events' : filter) + under;
 }
 
-export function parseSave({ id, cursor = '', lastKey }: Body) {
-  const hasKey = lastKey === undefined || typeof lastKey === 'string';
-  if (typeof id === 'string' && typeof cursor === 'string' && hasKey)
-    return { id, cursor, lastKey };
-  throw httpError('invalid-request', 'id, cursor and lastKey must be strings');
+export function parseSave({ id, cursor = '', lastKey = '', checksum = '' }: Body) {
+  const isValid =
+    typeof id === 'string' &&
+    typeof cursor === 'string' &&
+    typeof lastKey === 'string' &&
+    typeof checksum === 'string';
+  if (isValid) return { id, cursor, lastKey, checksum };
+  throw httpError('invalid-request', 'id, cursor, lastKey and checksum must be strings');
 }

@@ -4,6 +4,7 @@ import type { ReadableLog } from '@aepkit/plugin';
 import { coalesced } from '@aepkit/utils';
 
 import { httpError } from '../../http-statuses.js';
+import { createMatcher } from './matcher.js';
 import { findPlace, isAhead, type Lag, measureLag } from './places.js';
 import { type Consumer, Registry } from './registry.js';
 import { describeSelection, type parseSave, type Selection } from './requests.js';
@@ -43,7 +44,7 @@ export class Consumers {
   async save(
     name: string,
     caller: Principal,
-    { id, cursor, lastKey }: ReturnType<typeof parseSave>,
+    { id, cursor, lastKey, checksum }: ReturnType<typeof parseSave>,
   ): Promise<Consumer> {
     return await this.#registry.update(name, async (stored) => {
       if (stored?.id !== id) {
@@ -53,7 +54,11 @@ export class Consumers {
       assertOwn(name, stored, caller, 'Use that token');
       const seen = { ...stored, seenAt: Date.now() };
       if (cursor === '') return seen;
-      const place = await findPlace(this.#log, cursor, lastKey);
+      const handled =
+        lastKey === ''
+          ? undefined
+          : { lastKey, checksum, matches: createMatcher(this.#log, stored, caller) };
+      const place = await findPlace(this.#log, cursor, handled);
       return (await isAhead(this.#log, stored.cursor, place))
         ? seen
         : { ...seen, cursor: place.cursor };
