@@ -44,6 +44,14 @@ const LOWER_EVENTS = `
   SELECT pos FROM changed
   ON CONFLICT DO NOTHING`;
 
+/** An Event without text needs no change, but its resend can have some. */
+const MARK_ERASED = `
+  INSERT INTO aepkit.erased
+  SELECT pos FROM unnest($1::bigint[]) AS pos
+  WHERE pos > (SELECT expired FROM aepkit.retention FOR UPDATE)
+  ON CONFLICT DO NOTHING`;
+const MARKED_AT_ONCE = 10_000;
+
 const NEXT_REPEATS = limitBytes(`
   SELECT pos, json
   FROM aepkit.repeats
@@ -71,17 +79,23 @@ async function readEnd(query: Query, lock = ''): Promise<LogOffset> {
 }
 
 async function eraseEvents(prefix: string, end: LogOffset, context: EraseContext): Promise<Erased> {
-  const { select, pageSizes } = context;
+  const { dryRun, select, write, pageSizes } = context;
   const erased = { events: 0, sessions: 0 };
+  const unchanged: LogOffset[] = [];
   for await (const sessions of readSessions(select, prefix, pageSizes)) {
     const changedIds = new Set<number>();
     for await (const page of readEvents(select, sessions, end, pageSizes)) {
       const changed = await lower(LOWER_EVENTS, page, prefix, context);
       erased.events += changed.length;
       for (const { session } of changed) changedIds.add(session);
+      if (dryRun) continue;
+      const offsets = new Set(changed.map(({ pos }) => pos));
+      unchanged.push(...page.map(({ pos }) => pos).filter((pos) => !offsets.has(pos)));
+      if (unchanged.length >= MARKED_AT_ONCE) await write(MARK_ERASED, unchanged.splice(0));
     }
     erased.sessions += sessions.filter(({ ids }) => ids.some((id) => changedIds.has(id))).length;
   }
+  if (unchanged.length > 0) await write(MARK_ERASED, unchanged);
   return erased;
 }
 
@@ -108,16 +122,15 @@ async function lower<Stored extends Row>(
   prefix: string,
   { dryRun, write }: EraseContext,
 ): Promise<Stored[]> {
-  const rows = page.flatMap((row) => {
+  const changed = page.flatMap((row) => {
     const wire = new LogEvent(row.json, row.pos);
     if (!hasSessionPrefix(wire.event.session, [prefix])) return [];
-    return [{ ...row, lowered: gateTrusted(wire, 'none').json }];
+    const lowered = gateTrusted(wire, 'none').json;
+    return lowered === row.json ? [] : [{ ...row, lowered }];
   });
-  const changed = rows.filter(({ json, lowered }) => lowered !== json);
-  if (dryRun || rows.length === 0) return changed;
-  // An Event that has no text is marked as erased too, since its resend can have some.
-  const offsets = rows.map(({ pos }) => pos);
-  const texts = [rows.map(({ json }) => json), rows.map(({ lowered }) => lowered)];
+  if (dryRun || changed.length === 0) return changed;
+  const offsets = changed.map(({ pos }) => pos);
+  const texts = [changed.map(({ json }) => json), changed.map(({ lowered }) => lowered)];
   await write(sql, offsets, ...texts, Math.min(...offsets), Math.max(...offsets));
   return changed;
 }

@@ -1,4 +1,5 @@
 import type { WireEvent } from '@aepkit/envelope';
+import { parseEvent } from '@aepkit/envelope';
 import { gate } from '@aepkit/taxonomy';
 import { buildWire } from '@aepkit/testkit';
 import pg from 'pg';
@@ -80,6 +81,15 @@ describe('an erasure in PostgreSQL (needs an installed server)', { timeout: 120_
     expect(await here.append([kim, ada])).toEqual(['duplicate', 'duplicate']);
     await there.shared.sync();
     expect(live).toEqual([lowered(kim), ada.json]);
+    expect(await findTablesWith('Secret of kim')).toEqual([]);
+  });
+
+  it('stores no resend with text, even if the original had none', async () => {
+    const log = await open();
+    const wire = at('kim', 0);
+    await log.append([parseEvent(lowered(wire))]);
+    expect(await log.erase('kim')).toEqual({ events: 0, sessions: 0 });
+    await log.append([wire]);
     expect(await findTablesWith('Secret of kim')).toEqual([]);
   });
 
