@@ -1,6 +1,6 @@
 // `aep tail --name`, `aep consumers` and `aep erase`, against the user's own collector.
 import { buildWire, tempDir } from '@aepkit/testkit';
-import { afterAll, expect, it } from 'vitest';
+import { afterAll, expect, it, onTestFinished } from 'vitest';
 
 import { aepIn } from './support.js';
 
@@ -62,6 +62,14 @@ it.each([
   expect(result).toMatchObject({ code: 2, stderr: expect.stringContaining('--name') });
 });
 
+it("a token can't be limited to a prefix, and says so", async () => {
+  const args = ['access', 'create-token', 'c7', '--scope', 'observe', '--session', 'cust-7/'];
+  expect(await aep.call(args)).toMatchObject({
+    code: 2,
+    stderr: expect.stringContaining('full ids'),
+  });
+});
+
 it('erase says how much it will erase, and needs a yes', async () => {
   await emit('cust-7', 'cust-7/a', 'cust-70/a');
   const read = () => tail('--session', 'cust-7/', '--session', 'cust-70/');
@@ -80,5 +88,21 @@ it('erase says how much it will erase, and needs a yes', async () => {
   expect((await aep.call(['erase', 'cust-7/', '--yes', '--json'])).stdout).toBe(
     '{"events":0,"sessions":0}\n',
   );
-  expect(await aep.call(['erase', '', '--yes'])).toMatchObject({ code: 2 });
+  for (const prefix of ['', 'cust-70/*']) {
+    expect(await aep.call(['erase', prefix, '--yes'])).toMatchObject({ code: 2 });
+  }
+});
+
+it.each([
+  ['monitor', 'Run: aep history delete cust-7/\n'],
+  ['relay', "A relay can't erase"],
+])('erase says what to do instead on a %s', async (name, advice) => {
+  await using other = await tempDir();
+  const user = aepIn(other.path);
+  const server = user.start([name, '--port', '0']);
+  onTestFinished(async () => void (await server.stop('SIGKILL')));
+  const [, url = ''] = await server.output(/ready at ([^,\s]+)[,\s]/);
+  expect((await user.call(['erase', 'cust-7', '--url', url])).stderr).toContain(advice);
+  expect((await user.call(['consumers', '--url', url])).stderr).toMatch(/or JetStream\n$/);
+  await server.stop();
 });

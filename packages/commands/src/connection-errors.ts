@@ -96,7 +96,9 @@ export function describeResponse(url: string, status: number, body: unknown): st
   const detail = explanation === '' ? `${url} refused this (${code})` : explanation;
   // These errors name their own remedy, which has nothing to do with AEP_TOKEN.
   const hasRemedy =
-    code === 'proof-needed' || REDIRECT.test(detail) || detail.includes('local-read');
+    ['proof-needed', 'not-offered'].includes(code) ||
+    REDIRECT.test(detail) ||
+    detail.includes('local-read');
   const advice = hasRemedy ? undefined : ADVICE[status];
   return advice === undefined ? detail : `${detail}. ${advice}`;
 }

@@ -27,21 +27,37 @@ export function eraseCommand(context: Context) {
       "\nRun it as the collector's user, with its data folder. No token may erase.\n\nExample: aep erase cust-7/",
     )
     .action(async (prefix, flags) => {
-      // An unset variable in a script gives one of these.
-      if (prefix === '' || prefix === '/') throw new UsageError('the prefix must not be empty');
-      const endpoint = await findEndpoint(context, flags);
-      if (endpoint.findAgain !== undefined && (await context.local?.hasHistory()) === true) {
-        throw new CliError('the monitor deletes whole sessions instead. Run: aep history delete');
+      // An unset variable in a script gives one of these, and a pattern would erase nothing.
+      if (prefix === '' || prefix === '/' || prefix.endsWith('*')) {
+        throw new UsageError('give a prefix such as cust-7/, without a *');
       }
+      const endpoint = await findEndpoint(context, flags);
+      await assertOwnCollector(context, endpoint, prefix);
       const found = await erase(context, endpoint, { prefix, dryRun: true });
       if (found.events > 0) {
-        context.say(`erasing the data of ${describe(found)} under ${quoteWord(prefix)}`);
+        context.say(`found data in ${describe(found)} under ${quoteWord(prefix)}`);
         if (flags.yes !== true) await confirm(context);
       }
       // Even if it found none: a crash can leave copies that no reader sees.
       const erased = await erase(context, endpoint, { prefix });
       await context.print(flags.json === true ? JSON.stringify(erased) : summarize(erased, prefix));
     });
+}
+
+/** The server's own refusals can't say where to go instead. */
+async function assertOwnCollector(
+  { local }: Context,
+  { findAgain, hasLocalKey }: Endpoint,
+  prefix: string,
+): Promise<void> {
+  if (hasLocalKey === true) {
+    throw new CliError(
+      "if that server is a collector, set AEP_DATA to its data folder. A relay can't erase, but forgets its Events when it restarts",
+    );
+  }
+  if (findAgain === undefined || (await local?.hasHistory()) !== true) return;
+  const command = `aep history delete ${quoteWord(prefix.replace(/\/?$/, '/'))}`;
+  throw new CliError(`the monitor deletes whole sessions instead. Run: ${command}`);
 }
 
 async function erase(context: Context, endpoint: Endpoint, body: object): Promise<Erased> {
@@ -54,7 +70,7 @@ async function confirm(context: Context): Promise<void> {
   if (!context.stdin.isTTY) {
     throw new UsageError("can't ask for confirmation without a terminal. Add --yes to skip it");
   }
-  context.stderr.write("This can't be undone. Continue? [y/N] ");
+  context.stderr.write("Erase it? This can't be undone. [y/N] ");
   const lines = createInterface({ input: context.stdin, terminal: false });
   const answer = await lines[Symbol.asyncIterator]().next();
   lines.close();

@@ -199,7 +199,7 @@ it('the list of packages shows a program, and what it prints', async () => {
 
 it.each([
   ['docs/kit/first-steps.md', ['server.mjs', 'agent.mjs', 'watch.mjs']],
-  ['docs/kit/process-events.md', ['failures.mjs', 'worker.mjs']],
+  ['docs/kit/process-events.md', ['save-failures.mjs', 'worker.mjs']],
   ['packages/endpoint/docs/subscriptions.md', ['order.mjs', 'billing.mjs']],
 ])('the programs in %s print what the page shows', async (path, files) => {
   const page = await readPage(path);

@@ -31,7 +31,12 @@ export class Consumers {
       if (stored === undefined) {
         return await this.#registry.create({ token: senderOf(caller), ...selection, seenAt });
       }
-      assertOwn(name, stored, caller, 'Choose another name');
+      assertOwn(
+        name,
+        stored,
+        caller,
+        `Choose another name, or free it with that token: aep consumers delete ${name}`,
+      );
       if (describeSelection(stored) === describeSelection(selection)) return { ...stored, seenAt };
       throw httpError(
         'filter-changed',

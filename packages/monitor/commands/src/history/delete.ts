@@ -9,8 +9,9 @@ import {
   pastTime,
   UsageError,
 } from '@aepkit/commands';
+import { hasSessionPrefix } from '@aepkit/envelope/internal';
 import type { Deleted, Session } from '@aepkit/model/api';
-import { defined, formatCount } from '@aepkit/utils';
+import { defined, formatCount, quoteWord } from '@aepkit/utils';
 import { InvalidArgumentError } from '@commander-js/extra-typings';
 
 import { connect, type ConnectOptions } from '../client/api.js';
@@ -32,7 +33,7 @@ export function deleteCommand(context: MonitorContext) {
     .description(
       "Delete sessions and everything aepkit has stored about them. Your agents' own transcripts are kept.",
     )
-    .argument('[session...]', SESSION_HELP)
+    .argument('[session...]', `${SESSION_HELP}. Or all under a prefix, such as cust-7/`)
     .option('--project <project>', 'All sessions of this project: its name, or a path in it')
     .option('--folder <path>', 'All sessions in this folder, below it, or in its worktrees')
     .option('--agent <agent>', `All sessions of this agent, such as ${EXAMPLE_AGENT.name}`)
@@ -122,7 +123,7 @@ async function selectSessions(
   const { project, folder, agent, since, before } = flags;
   const matches: Session[] = [];
   // Sequential, since the user may have to pick among matches.
-  for (const id of ids) matches.push(...(await history.find(id)));
+  for (const id of ids) matches.push(...(await findNamed(history, id)));
   if (ids.length === 0) {
     await history.waitForRebuild();
     const filter = await toSessionFilter(history, defined({ project, folder }));
@@ -138,6 +139,22 @@ async function selectSessions(
   // Two ids can mean the same session.
   const byId = new Map(matches.map((session) => [session.sessionId, session]));
   return [...byId.values()].filter((session) => agent === undefined || session.agent === agent);
+}
+
+/** A name that ends in a slash is a prefix. No other may shorten one: `cust-7` isn't `cust-70`. */
+async function findNamed(history: HistoryClient, name: string): Promise<readonly Session[]> {
+  if (/.\/$/.test(name)) {
+    const prefix = name.slice(0, -1);
+    await history.waitForRebuild();
+    const candidates = await history.sessions({ prefix, withEmpty: true });
+    return candidates.filter(({ session }) => hasSessionPrefix(session, [prefix]));
+  }
+  const sessions = await history.find(name);
+  const [{ session }] = sessions;
+  if (!session.startsWith(name) || !session.includes('/', name.length)) return sessions;
+  throw new UsageError(
+    `${quoteWord(name)} is only the start of ${quoteWord(session)}. Give a whole id, or end a prefix with a slash`,
+  );
 }
 
 /** Lists the sessions, and throws unless the user confirms. */
