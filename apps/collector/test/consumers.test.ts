@@ -33,7 +33,10 @@ async function setup(settings: CollectorSettings = {}) {
       headers: as(token),
       body: body === undefined ? null : JSON.stringify(body),
     });
-    return { status: response.status, ...((await response.json()) as Record<string, any>) };
+    return {
+      status: response.status,
+      ...((await response.json()) as Record<'id' | 'cursor' | 'consumers', unknown>),
+    };
   }
   return {
     call,

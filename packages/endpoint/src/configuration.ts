@@ -29,10 +29,10 @@ import {
   readTokenFile,
   toAccessOptions,
 } from './endpoint-access.js';
-import { readSettingsStamp } from './settings-stamp.js';
 import { EndpointError, wrapErrors } from './errors.js';
 import { loadPlugins } from './load-plugins.js';
 import { createOwner, type Owner } from './owner.js';
+import { readSettingsStamp } from './settings-stamp.js';
 import { loadTls, type TlsPair } from './tls.js';
 import { checkTokenFile, type TokenFile } from './token-file.js';
 

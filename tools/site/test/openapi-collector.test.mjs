@@ -1,4 +1,6 @@
 // Provokes every response that the description lists for a collector's own routes.
+import '@aepkit/testkit/home-guard';
+
 import { COLLECTOR } from '@aepkit/collector/internal';
 import { startPlugins } from '@aepkit/endpoint/testing';
 import { Ajv2020 } from 'ajv/dist/2020.js';

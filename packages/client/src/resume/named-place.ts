@@ -95,7 +95,8 @@ export class NamedPlace {
       if (ended.aborted) return undefined;
       if (result.type === 'done') {
         this.#id = result.id;
-        this.#latest = this.#saved = { cursor: result.cursor };
+        this.#saved = { cursor: result.cursor };
+        this.#latest = this.#saved;
         void this.#keepSaving();
         return result.cursor;
       }
@@ -130,8 +131,9 @@ export class NamedPlace {
     for (let attempt = 1; this.#id !== undefined && !this.#isSaved; attempt += 1) {
       const failure = await this.#send(this.#latest, LAST_SAVE.timeoutMs);
       if (failure === undefined) return;
-      if (failure.type === 'rejected' || attempt === LAST_SAVE.attempts)
+      if (failure.type === 'rejected' || attempt === LAST_SAVE.attempts) {
         throw unsavedError(failure);
+      }
       await delay(systemTimers, LAST_SAVE.pauseMs);
     }
   }, this.#enqueue);

@@ -9,8 +9,10 @@ const NOT_OFFERED =
 /** Serves `POST /erase`, which lowers the stored Events under a prefix to the level `none`. */
 export const erasePlugin = definePlugin({
   name: 'erase',
-  setup({ route, store: { events: log }, logger }) {
-    route('/erase', ['POST'], 'owner', async (c) => {
+  setup(host) {
+    const { logger } = host;
+    const { events: log } = host.store;
+    host.route('/erase', ['POST'], 'owner', async (c) => {
       const erase = log.erase?.bind(log);
       if (erase === undefined) throw httpError('not-offered', NOT_OFFERED);
       const { prefix, dryRun } = parseRequest(await readObject(c));

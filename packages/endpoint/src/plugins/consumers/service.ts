@@ -45,7 +45,7 @@ export class Consumers {
     });
   }
 
-  /** A place only moves forward, since a request can be late, and two processes can share a name. */
+  /** A place only moves forward, since a request can be late, and processes can share a name. */
   async save(
     name: string,
     caller: Principal,
