@@ -2,8 +2,7 @@ import { writeFile } from 'node:fs/promises';
 
 import { type Client, connect as connectSocket, type SubscribeOptions } from '@aepkit/client';
 import { connect } from '@aepkit/client/http';
-import { addToChecksum } from '@aepkit/client/internal';
-import { dedupeKey } from '@aepkit/envelope';
+import { addToChecksum, EMPTY_CHECKSUM } from '@aepkit/client/internal';
 import { startRelay } from '@aepkit/relay';
 import { buildWire, type EventOverrides, tempDir } from '@aepkit/testkit';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
@@ -148,6 +147,32 @@ it('two processes with one name each get every Event, and the slower one keeps t
   expect(await read()).toBe('');
 });
 
+it('nothing repeats after a reconnect and close()', async () => {
+  const { send, read, url } = await setup();
+  const streams: AbortController[] = [];
+  const client = connect(url(), {
+    token: toToken('worker'),
+    minBackoffMs: 1,
+    fetch(input, init) {
+      if (!String(input).includes('/stream')) return fetch(input, init);
+      const cut = new AbortController();
+      streams.push(cut);
+      return fetch(input, { ...init, signal: AbortSignal.any([cut.signal, init!.signal!]) });
+    },
+  });
+  const subscription = client.subscribe({ name: 'w' });
+  await subscription.opened;
+  await send('abcdefghij');
+  for await (const { id } of subscription) {
+    if (id === 'n') await client.close();
+    if (id !== 'j') continue;
+    streams[0]!.abort();
+    await send('klmnop');
+  }
+  expect(streams).toHaveLength(2);
+  expect(await read()).toBe('op');
+});
+
 it('close() saves a replay whose Events have all arrived', async () => {
   const { send, read, url } = await setup();
   await send('abcd');
@@ -167,6 +192,7 @@ it.each([
   { stored: 'bXYc', handled: 'bX', left: 'Yc' },
   { stored: 'XYc', handled: 'X', left: 'Yc' },
   { stored: 'bcYd', handled: 'bcX', left: 'Yd' },
+  { stored: 'XYc', handled: 'Y', left: 'XYc' },
   { stored: 'bc', handled: 'z', left: 'bc' },
   { stored: 'bcd', handled: 'c', left: 'bcd' },
   { stored: 'bcd', handled: 'zc', left: 'bcd' },
@@ -178,8 +204,7 @@ it.each([
   for (const id of stored) await send(id, { type: typeOf(id) });
   const events = [...handled].map((id) => buildWire({ id, type: typeOf(id), session: 's1' }).event);
   const { id, cursor } = await call('POST', 'w', {});
-  const place = { lastKey: dedupeKey(events.at(-1)!), checksum: events.reduce(addToChecksum, '') };
-  await call('PUT', 'w', { id, cursor, ...place });
+  await call('PUT', 'w', { id, cursor, handled: events.reduce(addToChecksum, EMPTY_CHECKSUM) });
   expect(await read()).toBe(left);
 });
 
@@ -227,7 +252,12 @@ it('a bad name, filter or place is refused, and creates nothing', async () => {
   expect(await list()).toEqual([]);
 
   const { id } = await call('POST', 'w', {});
-  for (const body of [{}, { id, cursor: 7 }, { id, cursor: 'of-another-log:1' }]) {
+  for (const body of [
+    {},
+    { id, cursor: 7 },
+    { id, handled: {} },
+    { id, cursor: 'of-another-log:1' },
+  ]) {
     expect(await call('PUT', 'w', body)).toMatchObject({ status: 400 });
   }
 });

@@ -64,8 +64,11 @@ const saveConsumer = {
     object(['id'], {
       id: string('From `openConsumer`.'),
       cursor: string('From the stream. Without one, the consumer only counts as seen.'),
-      lastKey: string('With `checksum`, the Events that our client has handled since the cursor.'),
-      checksum: string('Other programs can leave both out, and then get those Events again.'),
+      handled: {
+        type: 'object',
+        description:
+          "Our client's checksum of the Events that it has handled since the cursor. Without it, they come again.",
+      },
     }),
   ),
   responses: { 200: success('The place.', 'Place'), ...REFUSALS, 404: UNKNOWN, 413: TOO_LARGE },

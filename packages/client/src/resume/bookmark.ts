@@ -1,5 +1,4 @@
 import { isCursor } from '@aepkit/binding/internal';
-import { type AepEvent, dedupeKey } from '@aepkit/envelope';
 
 /** On a busier stream, a bookmark has only the last Event. */
 const MAX_DIGESTS = 64;
@@ -32,18 +31,6 @@ export function parseBookmark(text: string): Bookmark {
   const [, cursor, digests = '', lastKey] = /^(\S*)(?: (?:([\w,]*) )?(.+))?$/s.exec(text) ?? [];
   if (!isCursor(cursor)) return { cursor: '' };
   return { cursor, lastKey, digests: digests === '' ? undefined : digests.split(',') };
-}
-
-/**
- * Adds an Event to a checksum, which starts empty. With it, an endpoint can tell whether its log
- * has the very Events that a consumer handled. Commands and acks are left out, since their resends
- * reach consumers without being stored.
- */
-export function addToChecksum(
-  checksum: string,
-  event: Pick<AepEvent, 'type' | 'source' | 'id'>,
-): string {
-  return event.type.startsWith('control.') ? checksum : digest(`${checksum} ${dedupeKey(event)}`);
 }
 
 /** FNV-1a, since Web Crypto is asynchronous. */

@@ -1,5 +1,5 @@
 import type { EndpointResponse } from '@aepkit/binding';
-import { type AepEvent, dedupeKey } from '@aepkit/envelope';
+import type { AepEvent } from '@aepkit/envelope';
 import {
   backgroundTimers,
   coalesced,
@@ -15,7 +15,7 @@ import { isTemporaryStatus, refusalCode } from '@aepkit/utils/http';
 
 import { describeNetworkError } from '../diagnosis.js';
 import { ClientError, describeStatus, quoteEndpoint, rejectionError } from '../errors.js';
-import { addToChecksum } from './bookmark.js';
+import { addToChecksum, type Checksum, EMPTY_CHECKSUM } from './checksum.js';
 import type { Closed, Rejected } from './items.js';
 import { type ReconnectOptions, Reconnector } from './reconnector.js';
 
@@ -41,8 +41,7 @@ export type ConsumerTransport = (
 /** A cursor, and the Events that were handled after it, if any. */
 interface Place {
   readonly cursor: string;
-  readonly lastKey?: string;
-  readonly checksum?: string;
+  readonly handled?: Checksum;
 }
 
 type Attributes = Pick<AepEvent, 'type' | 'source' | 'id' | 'session'>;
@@ -121,9 +120,9 @@ export class NamedPlace {
   }
 
   handled(event: Attributes): void {
-    const { cursor, checksum = '' } = this.#latest;
+    const { cursor, handled = EMPTY_CHECKSUM } = this.#latest;
     if (cursor === '' || event.session === undefined) return;
-    this.#latest = { cursor, lastKey: dedupeKey(event), checksum: addToChecksum(checksum, event) };
+    this.#latest = { cursor, handled: addToChecksum(handled, event) };
   }
 
   /** @throws {@link ClientError} `store-failed` if the exact place couldn't be saved */
@@ -139,8 +138,8 @@ export class NamedPlace {
   }, this.#enqueue);
 
   get #isSaved(): boolean {
-    const { cursor, lastKey } = this.#latest;
-    return cursor === this.#saved.cursor && lastKey === this.#saved.lastKey;
+    const { cursor, handled } = this.#latest;
+    return cursor === this.#saved.cursor && handled === this.#saved.handled;
   }
 
   async #keepSaving(): Promise<void> {
@@ -150,7 +149,7 @@ export class NamedPlace {
       idleIntervals += 1;
       if (this.#isSaved && idleIntervals < IDLE_INTERVALS) continue;
       idleIntervals = 0;
-      // The endpoint has to search for a key, which isn't worth it while new cursors keep coming.
+      // The endpoint has to search for Events, which isn't worth it while new cursors keep coming.
       const { cursor } = this.#latest;
       const place = cursor === this.#saved.cursor ? this.#latest : { cursor };
       const failure = await this.#enqueue(() => this.#send(place, REQUEST_TIMEOUT_MS, ended));

@@ -38,6 +38,7 @@ interface NamedOptions extends NameOptions {
   readonly from?: unknown;
   readonly positions?: unknown;
   readonly resume?: unknown;
+  readonly redeliveries?: unknown;
 }
 
 /**
@@ -46,7 +47,7 @@ interface NamedOptions extends NameOptions {
  * @throws TypeError if its options don't allow one
  */
 export function openPlace(
-  { name, names, from = 'all', positions, resume }: NamedOptions,
+  { name, names, from = 'all', positions, resume, redeliveries }: NamedOptions,
   subscriber: Omit<Subscriber, 'name'>,
 ): NamedPlace | undefined {
   if (name === undefined) return undefined;
@@ -57,5 +58,6 @@ export function openPlace(
   if (from !== 'all' || (positions ?? resume) !== undefined) {
     throw new TypeError('a name decides where to start, so leave out from, positions and resume');
   }
+  if (redeliveries === true) throw new TypeError("a name can't be combined with redeliveries");
   return names.open({ ...subscriber, name });
 }

@@ -26,7 +26,7 @@ function setup(...responses: (EndpointResponse | Error)[]) {
   return { place, clock, end, report, takeSaves };
 }
 
-it('a place is saved once a second, with its last Event only if the cursor is the same', async () => {
+it('a place is saved once a second, with its last Events only if the cursor is the same', async () => {
   const { place, clock, takeSaves } = setup();
   expect(await place.open()).toBe('c:1');
   for (const id of ['2', '3']) {
@@ -38,7 +38,7 @@ it('a place is saved once a second, with its last Event only if the cursor is th
   expect(takeSaves()).toEqual([{ id: 'i', cursor: 'c:3' }]);
   await clock.advance(14_000);
   expect(takeSaves()).toEqual([
-    { id: 'i', cursor: 'c:3', lastKey: '1:s3', checksum: expect.any(String) },
+    { id: 'i', cursor: 'c:3', handled: expect.objectContaining({ count: 1 }) },
   ]);
 });
 
@@ -118,6 +118,7 @@ it('a name excludes other ways to start, and needs a transport that has names', 
   for (const options of [{ from: [] }, { positions }, { resume: 'all' as const }]) {
     expect(() => client.subscribe({ name: 'w', ...options })).toThrow('a name decides');
   }
+  expect(() => client.subscribe({ name: 'w', redeliveries: true })).toThrow('redeliveries');
   const other = createClient({ open: vi.fn(), post: vi.fn() });
   expect(() => other.subscribe({ name: 'w' })).toThrow('WebSocket or HTTP client');
 });

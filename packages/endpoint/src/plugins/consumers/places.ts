@@ -1,6 +1,5 @@
 // A consumer's place is a cursor, which is empty until the consumer has saved one.
-import { addToChecksum } from '@aepkit/client/internal';
-import { dedupeKey } from '@aepkit/envelope';
+import { addToChecksum, type Checksum, EMPTY_CHECKSUM } from '@aepkit/client/internal';
 import { attributesOf } from '@aepkit/envelope/internal';
 import type { LogOffset, ResolvedCursor } from '@aepkit/hub';
 import { isEvicted, resolveCursor, toCheckpoint } from '@aepkit/hub/internal';
@@ -24,9 +23,7 @@ export interface Lag {
 }
 
 /** What a consumer has handled since its cursor. */
-export interface Handled {
-  readonly lastKey: string;
-  readonly checksum: string;
+export interface Handled extends Checksum {
   /** Whether its subscription has an Event. */
   readonly matches: (event: Attributes) => Promise<boolean>;
 }
@@ -60,18 +57,15 @@ export async function findPlace(
 /** Returns the offset after the handled Events, if the log has them. */
 async function findEnd(
   events: ReturnType<typeof readMatching>,
-  { lastKey, checksum }: Handled,
+  handled: Checksum,
 ): Promise<LogOffset | undefined> {
-  let sum = '';
+  let sum = EMPTY_CHECKSUM;
   let end: LogOffset | undefined;
   for await (const { event, offset } of events) {
-    // Commands and acks don't change the sum, so only `lastKey` says how many of them follow.
-    const next = addToChecksum(sum, event);
-    if (sum === checksum && next !== sum) break;
-    const isLast = dedupeKey(event) === lastKey;
-    if (next === checksum && (next !== sum || isLast)) end = offset;
-    if (isLast) break;
-    sum = next;
+    sum = addToChecksum(sum, event);
+    // The second sum fits if all of the consumer's commands and acks were resends.
+    if (sum.all === handled.all || sum.all === handled.withoutControl) end = offset;
+    if (sum.count >= handled.count) break;
   }
   return end;
 }

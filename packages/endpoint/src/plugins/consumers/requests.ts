@@ -1,5 +1,7 @@
 import { parsePrefixes, PREFIXES_SHAPE } from '@aepkit/binding/internal';
+import type { Checksum } from '@aepkit/client/internal';
 import { toFilter } from '@aepkit/hub/internal';
+import { isCount, own } from '@aepkit/utils';
 
 import { httpError } from '../../http-statuses.js';
 import type { Consumer } from './registry.js';
@@ -43,12 +45,18 @@ export function describeSelection({ filter, prefixes }: Selection): string {
   return (filter === '{}' ? 'all Events' : filter) + under;
 }
 
-export function parseSave({ id, cursor = '', lastKey = '', checksum = '' }: Body) {
-  const isValid =
+export function parseSave({ id, cursor = '', handled }: Body) {
+  if (
     typeof id === 'string' &&
     typeof cursor === 'string' &&
-    typeof lastKey === 'string' &&
-    typeof checksum === 'string';
-  if (isValid) return { id, cursor, lastKey, checksum };
-  throw httpError('invalid-request', 'id, cursor, lastKey and checksum must be strings');
+    (handled === undefined || isChecksum(handled))
+  ) {
+    return { id, cursor, handled };
+  }
+  throw httpError('invalid-request', 'id and cursor must be strings, and handled a checksum');
+}
+
+function isChecksum(value: unknown): value is Checksum {
+  const sums = [own(value, 'all'), own(value, 'withoutControl')];
+  return isCount(own(value, 'count')) && sums.every((sum) => typeof sum === 'string');
 }

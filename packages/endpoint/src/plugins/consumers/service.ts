@@ -49,7 +49,7 @@ export class Consumers {
   async save(
     name: string,
     caller: Principal,
-    { id, cursor, lastKey, checksum }: ReturnType<typeof parseSave>,
+    { id, cursor, handled }: ReturnType<typeof parseSave>,
   ): Promise<Consumer> {
     return await this.#registry.update(name, async (stored) => {
       if (stored?.id !== id) {
@@ -59,11 +59,8 @@ export class Consumers {
       assertOwn(name, stored, caller, 'Use that token');
       const seen = { ...stored, seenAt: Date.now() };
       if (cursor === '') return seen;
-      const handled =
-        lastKey === ''
-          ? undefined
-          : { lastKey, checksum, matches: createMatcher(this.#log, stored, caller) };
-      const place = await findPlace(this.#log, cursor, handled);
+      const since = handled && { ...handled, matches: createMatcher(this.#log, stored, caller) };
+      const place = await findPlace(this.#log, cursor, since);
       return (await isAhead(this.#log, stored.cursor, place))
         ? seen
         : { ...seen, cursor: place.cursor };
