@@ -29,7 +29,7 @@ export function indexPage(db: Database, after: number, upTo: number): number {
   let chars = 0;
   const rows = db.arrays<[offset: number, recency: number, json: string]>(sql, after, upTo);
   for (const [offset, recency, json] of rows) {
-    const text = findSearchText(JSON.parse(json) as AepEvent)?.text;
+    const text = readText(json);
     if (text !== undefined) texts.push([recency, text]);
     chars += text?.length ?? 0;
     if (chars < PAGE_CHARS) continue;
@@ -44,10 +44,15 @@ export function reindex(db: Database, events: readonly IndexedEvent[]): void {
   const texts: IndexedText[] = [];
   for (const { recency, json } of events) {
     db.run('DELETE FROM texts WHERE rowid = CAST(? AS INTEGER)', recency);
-    const text = findSearchText(JSON.parse(json) as AepEvent)?.text;
+    const text = readText(json);
     if (text !== undefined) texts.push([recency, text]);
   }
   insertTexts(db, texts);
+}
+
+function readText(json: string): string | undefined {
+  const found = findSearchText(JSON.parse(json) as AepEvent);
+  return found?.source === undefined ? found?.text : found.text + PADDING + found.source;
 }
 
 /**

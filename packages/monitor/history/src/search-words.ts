@@ -1,3 +1,5 @@
+import { homedir } from 'node:os';
+
 import { findFolded, fold } from './fold.js';
 
 /** The text around a match. */
@@ -18,14 +20,21 @@ const PHRASE_OR_WORD = /"([^"]+)"?|[^\s"]+/g;
 /** An excerpt's total length, and how much of it precedes the first match. */
 const EXCERPT_CHARS = 200;
 const CHARS_BEFORE = 60;
+/** Locating a match is slow outside ASCII, so a long text is narrowed down to this much first. */
+const WINDOW_CHARS = 4000;
+/** The home folders that redaction shortens to `~` besides the user's own, in folded text. */
+const HOMES = String.raw`/(?:HOME|USERS)/[^/\s]+|[A-Z]:[\\/]USERS[\\/][^\\/]+`;
 
 /**
  * A parsed search query. Its words match in any order and inside other words, ignoring case,
- * accents and width. Quoted words match as a phrase.
+ * accents and width. Quoted words match as a phrase. A path in a home folder also matches its `~`
+ * form.
  */
 export class SearchWords {
   /** The words, normalized so that case, accents and width are ignored. */
   readonly words: readonly string[];
+  /** For each word, the ways in which it can be stored. */
+  readonly #spellings: readonly (readonly string[])[];
   readonly #anyWordPattern: RegExp;
 
   /** @throws RangeError if the text has no words or is too long. */
@@ -39,7 +48,8 @@ export class SearchWords {
     ).filter((word) => word.trim() !== '');
     if (words.length === 0) throw new RangeError('there is no word to search for');
     this.words = words;
-    const sources = words.map((word) => word.replace(/[\\^$.*+?()[\]{}|/]/g, '\\$&'));
+    this.#spellings = words.map((word) => [...new Set([word, withTilde(word)])]);
+    const sources = this.#spellings.flat().map(escapePattern);
     // Longest first, so a word is highlighted in full even if another word is its prefix.
     this.#anyWordPattern = new RegExp(sources.sort((a, b) => b.length - a.length).join('|'), 'gu');
   }
@@ -50,7 +60,11 @@ export class SearchWords {
    * @param seekTrigram returns the first indexed trigram at or after `from`
    */
   toFtsQuery(seekTrigram: (from: string) => string | undefined): string | undefined {
-    const trigrams = new Set(this.words.flatMap(toTrigrams));
+    const trigrams = new Set(
+      this.#spellings.flatMap(([word = '', short = word]) =>
+        toTrigrams(word).filter((trigram) => short.includes(trigram)),
+      ),
+    );
     const shortWords = this.words
       .filter((word) => toTrigrams(word).length === 0)
       .slice(0, MAX_SHORT_WORDS);
@@ -64,7 +78,7 @@ export class SearchWords {
   /** Returns whether a text has all the words. */
   matches(text: string): boolean {
     const folded = fold(text);
-    return this.words.every((word) => folded.includes(word));
+    return this.#spellings.every((forms) => forms.some((form) => folded.includes(form)));
   }
 
   locate(text: string): Excerpt['matches'] {
@@ -74,7 +88,7 @@ export class SearchWords {
   /** Returns an excerpt around the first match, if the text contains all the words. */
   find(text: string): Excerpt | undefined {
     if (!this.matches(text)) return undefined;
-    const from = Math.max(0, (this.locate(text)[0]?.[0] ?? 0) - CHARS_BEFORE);
+    const from = Math.max(0, this.#findFirst(text) - CHARS_BEFORE);
     const to = from + EXCERPT_CHARS;
     // The cut may have split a character at either end.
     const part = text.slice(from, to).replace(/^[\uDC00-\uDFFF]|[\uD800-\uDBFF]$/g, '');
@@ -85,6 +99,24 @@ export class SearchWords {
       matches: this.locate(part).map(([first, end]) => [first + lead.length, end + lead.length]),
     };
   }
+
+  #findFirst(text: string): number {
+    for (let start = 0; start < text.length; start += WINDOW_CHARS) {
+      const window = text.slice(start, start + WINDOW_CHARS + MAX_CHARS);
+      if (fold(window).search(this.#anyWordPattern) < 0) continue;
+      return start + (this.locate(window)[0]?.[0] ?? 0);
+    }
+    return 0;
+  }
+}
+
+function withTilde(word: string): string {
+  const home = `${escapePattern(fold(homedir()))}|${HOMES}`;
+  return word.replace(new RegExp(String.raw`(?:${home})(?=[\\/])`, 'g'), '~');
+}
+
+function escapePattern(text: string): string {
+  return text.replace(/[\\^$.*+?()[\]{}|/]/g, '\\$&');
 }
 
 function toTrigrams(word: string): string[] {

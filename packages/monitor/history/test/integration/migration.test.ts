@@ -59,6 +59,22 @@ async function readContent(history: HistoryReader): Promise<unknown> {
   };
 }
 
+it('the search of a version 17 store finds what its index had left out', async () => {
+  await using folder = await tempDir();
+  const path = folder.file('history.db');
+  const old = await openHistory({ path });
+  await old.append([at(0, { type: 'run.started', data: { prompt: 'an ocelot' } })]);
+  await old.caughtUp();
+  await old.close();
+  inFile(path, 'DELETE FROM texts');
+  inFile(path, 'PRAGMA user_version = 17');
+
+  const history = await openHistory({ path });
+  await history.caughtUp();
+  expect((await history.search({ text: 'ocelot' })).hits).toHaveLength(1);
+  await history.close();
+});
+
 it.for([
   ['had finished', ''],
   ['had not started', REBUILD],

@@ -1,3 +1,5 @@
+import { homedir } from 'node:os';
+
 import type { WireEvent } from '@aepkit/envelope';
 import { describe, expect, it } from 'vitest';
 
@@ -229,6 +231,50 @@ describe('search', () => {
       expect(await found(store.history, { text: 'npm test', ...query })).toEqual(expected);
     }
     expect(await found(store.history, { outcomes: ['completed'] })).toEqual(['d', 'c']);
+  });
+
+  it.each(['log ', 'é😀 '])(
+    'search finds a phrase anywhere in a long text of %j',
+    async (filler) => {
+      await using store = await testStore();
+      // One of them lies across the end of the first window.
+      const texts = [999, 20_000].map(
+        (count) => `${filler.repeat(count)}an ocelot ${filler.repeat(5000)}`,
+      );
+      await store.history.append(texts.map((text, seq) => prompt(seq, text)));
+      await store.history.caughtUp();
+      const { hits } = await store.history.search({ text: '"an ocelot"' });
+      const marked = hits.map(({ found }) => found?.text.slice(...found.matches[0]!));
+      expect(marked).toEqual(['an ocelot', 'an ocelot']);
+    },
+  );
+
+  it("search finds an agent's words with or without their Markdown", async () => {
+    await using store = await testStore();
+    const data = { summary: 'It **rounds** down in [the cart](src/totals.ts)' };
+    await store.history.append([at(0, { id: 'a', type: 'run.finished', data })]);
+    expect(await found(store.history, { text: '"it rounds down"' })).toEqual(['a']);
+    expect(await found(store.history, { text: 'totals.ts' })).toEqual(['a']);
+  });
+
+  it('search finds a pasted path in either stored form', async () => {
+    await using store = await testStore();
+    const paths = {
+      short: '~/shop/a.ts',
+      whole: '/home/dev/shop/a.ts',
+      other: '/srv/shop/a.ts',
+      windows: '~\\a.ts',
+    };
+    await store.history.append(
+      Object.entries(paths).map(([id, path], seq) => prompt(seq, `cat ${path}`, { id })),
+    );
+    const find = (text: string) => found(store.history, { text });
+    expect(await find('/home/dev/shop/a.ts')).toEqual(['whole', 'short']);
+    expect(await find('"cat /Users/kim/shop/a.ts"')).toEqual(['short']);
+    expect(await find(`${homedir()}/shop/a.ts`)).toContain('short');
+    expect(await find('C:\\Users\\kim\\a.ts')).toEqual(['windows']);
+    expect(await find('/home/dev')).toEqual(['whole']);
+    expect(await find('/srv/shop/a.ts')).toEqual(['other']);
   });
 
   it('search ends a page after bounded work', async () => {

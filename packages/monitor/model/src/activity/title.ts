@@ -117,7 +117,7 @@ function toTitle(prompt: string, hasWorked: boolean): string | undefined {
     // Join a sentence that wraps onto the next line.
     .replace(/(?<=[\p{L},]) ?\r?\n(?=\p{Ll})/gu, ' ')
     .split('\n')
-    .map(withoutMarkdown);
+    .map(toLine);
   const first = lines.findIndex(namesTask);
   if (first < 0) return undefined;
   // A line such as "Task:" or "/skill:review" says little without the next one.
@@ -141,12 +141,11 @@ function extractUserText(text: string): string {
   return '';
 }
 
-function withoutMarkdown(line: string): string {
+/** Drops the mark of a heading or a list. The words stay as typed, since they can be code. */
+function toLine(line: string): string {
   return line
     .slice(0, 10 * MAX_TITLE_CHARS)
     .replace(/^\s*(?:#{1,6}|[>*-]|\d{1,2}\.)\s+/, '')
-    .replace(/\[([^[\]]+)\]\([^()]+\)/g, '$1')
-    .replace(/\*\*(?=\w)([^*]+)\*\*|`([^`]+)`/g, '$1$2')
     .replace(/[\s\p{Cc}]+/gu, ' ')
     .trim();
 }

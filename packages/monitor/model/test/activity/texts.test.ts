@@ -54,11 +54,14 @@ describe('findSearchText', () => {
     expect(output?.text).toBe(markdown.replace(/\s+/g, ' '));
   });
 
-  it('keeps the beginning and the end of a long text, and whole characters', () => {
-    const { text = '' } =
-      findSearchText(eventOf('run.started', { prompt: `first ${'😀'.repeat(9001)}last` })) ?? {};
-    expect(text).toMatch(/^first 😀+…😀+last$/u);
-    expect(text.length).toBeLessThan(4002);
+  it.each([
+    ['run.started', (text: string) => ({ prompt: text })],
+    ['x.a.message.submitted', (text: string) => ({ text })],
+    ['x.a.tool.status', (text: string) => ({ reason: text })],
+    ['attention.answered', (text: string) => ({ answer: { text } })],
+  ])("keeps a person's text in %s as typed", (type, toData) => {
+    const text = '- handlers[name](payload) takes `a` and *b*';
+    expect(findSearchText(eventOf(type, toData(text)))?.text).toBe(text);
   });
 });
 
