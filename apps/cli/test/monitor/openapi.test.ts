@@ -229,7 +229,7 @@ it('each route answers as the description says', async () => {
   }
   await get('sessions/{sessionId}/events/{id}', undefined, { ...session, id: 'e5' });
   await get('sessions/{sessionId}/calls/{call}', undefined, { ...session, call: 4 });
-  for (const name of ['conversation', 'markdown', 'files', 'edits']) {
+  for (const name of ['conversation', 'document', 'markdown', 'files', 'edits']) {
     await get(`sessions/{sessionId}/${name}`, undefined, session);
   }
   await get('sessions/{sessionId}/conversation/{item}/calls', undefined, {

@@ -1,5 +1,5 @@
-// A history without a file or a writer thread. The demo runs it in the browser, on SQLite's
-// WebAssembly build.
+// A history without a file or a writer thread. An export reads its copy of a session from one,
+// and the demo runs one in the browser, on SQLite's WebAssembly build.
 import { addListener } from '@aepkit/utils';
 
 import { Database } from './database.js';
@@ -17,13 +17,15 @@ const PATH = ':memory:';
 
 /** The part of a {@link History} that needs no file. */
 export type MemoryHistory = HistoryReader &
-  Pick<History, 'append' | 'onChange' | 'mark' | 'delete' | 'setCheckpoint'>;
+  Pick<History, 'append' | 'onChange' | 'mark' | 'delete' | 'setCheckpoint'> & { close(): void };
 
 /**
  * Opens an empty in-memory history. Every change updates rows and the search index synchronously,
- * so it's only suitable for a few thousand Events.
+ * so append only a few Events at a time.
+ *
+ * @param part `rows` leaves the search index empty
  */
-export function openMemoryHistory(): MemoryHistory {
+export function openMemoryHistory(part: 'rows' | 'search' = 'search'): MemoryHistory {
   const db = new Database(PATH);
   migrate(db, 0);
   const writer = new Writer(db, { path: PATH });
@@ -32,7 +34,7 @@ export function openMemoryHistory(): MemoryHistory {
 
   async function change<T>(work: () => T): Promise<T> {
     const result = await Promise.resolve().then(work);
-    deriveSome(db, { part: 'search', upTo: writer.offset }, Infinity);
+    deriveSome(db, { part, upTo: writer.offset }, Infinity);
     for (const listener of [...listeners]) listener();
     return result;
   }
@@ -40,6 +42,7 @@ export function openMemoryHistory(): MemoryHistory {
   const commits = new GroupCommit(0, (group) => change(() => writer.commit(group)));
   return {
     ...createQueries(reader),
+    close: () => db.close(),
     caughtUp: () => commits.drained(),
     append: (batch, sender) => commits.append(batch, sender),
     onChange: (listener) => addListener(listeners, listener),

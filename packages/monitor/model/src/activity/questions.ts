@@ -7,7 +7,7 @@ import { findResultText, findString } from './payloads.js';
 
 const MAX_QUESTIONS = 50;
 
-/** An agent's question and its answer, each truncated to 1,000 characters. */
+/** An agent's question, truncated to 1,000 characters, and its whole answer. */
 export interface AnsweredQuestion {
   readonly question: string | null;
   /** Null if it wasn't answered. */
@@ -23,7 +23,7 @@ export function findQuestions(
   const questions = elementsOf(memberAt(input, 'questions')).slice(0, MAX_QUESTIONS);
   if (questions.length === 0) {
     const question = stringAt(findString(input, 'question', 'message'));
-    const answer = stringAt(text.replace(/^User (?:responded|selected): /, ''));
+    const answer = toAnswer(text.replace(/^User (?:responded|selected): /, ''));
     return question === null ? [] : [{ question, answer }];
   }
 
@@ -32,8 +32,12 @@ export function findQuestions(
   const answers = memberAt(result, 'answers') ?? memberAt(parsed, 'answers');
   return questions.map((entry, index) => ({
     question: stringAt(findString(entry, 'question')),
-    answer: stringAt(findInAnswers(answers, entry, index) ?? findInText(text, entry)),
+    answer: toAnswer(findInAnswers(answers, entry, index) ?? findInText(text, entry)),
   }));
+}
+
+function toAnswer(text = ''): string | null {
+  return text === '' ? null : text;
 }
 
 /** Answers are keyed by the question's text, id or index. */

@@ -32,6 +32,12 @@ export {
 export { readConversation } from './client/conversation.js';
 export { firstEventCommand } from './client/first-event.js';
 export { MAX_PAGE_ROWS, MAX_REPLY_CHARS, WHOLE_TEXT_CHARS } from './page-size.js';
-export { describeFold, describeItem, type LineStyle } from './client/item-text.js';
+export {
+  CUT_NOTE,
+  describeCall,
+  describeFold,
+  describeItem,
+  type LineStyle,
+} from './client/item-text.js';
 export { findSessions, listSessions, type SessionQuery } from './client/sessions.js';
 export { isOwnSender } from './client/senders.js';

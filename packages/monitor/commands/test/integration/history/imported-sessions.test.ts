@@ -61,7 +61,7 @@ it('an export shows a slash command as it was typed, and an open code fence swal
   // Prompts and messages are quotes, and a fence ends with its quote at the latest.
   expect(markdown).toContain(code.replace(/^(.?)/gm, (_, first) => (first ? `> ${first}` : '>')));
   expect(markdown).not.toMatch(/^\s*(?:```|~~~)/m);
-  expect(markdown).toContain('\n\n> /review the cart\n\n');
+  expect(markdown).toContain('\n> /review the cart\n');
   expect(markdown).toContain('\n\n> It lacks a bracket.');
 });
 

@@ -22,6 +22,9 @@ export interface LineStyle {
 
 type ItemOf<Kind> = Extract<ConversationItem, { readonly kind: Kind }>;
 
+/** Ends an export that has reached its size limit. */
+export const CUT_NOTE = 'The rest is too long. Export it turn by turn.';
+
 /** Maximum length of a command or an error in a line. */
 const MAX_PART_CHARS = 200;
 /** Number of files or searches that a line names. */
@@ -119,7 +122,10 @@ function describeEdits(item: ItemOf<'edits'>, style: LineStyle): string {
   return counts === undefined ? text : `${text} (${counts})`;
 }
 
-function describeCall({ call, count, request }: ItemOf<'call'>, style: LineStyle): string {
+export function describeCall(
+  { call, count, request }: Pick<ItemOf<'call'>, 'call' | 'count' | 'request'>,
+  style: LineStyle,
+): string {
   const label = formatCallLabel(call, style);
   const times = count === 1 ? '' : ` ${count} times`;
   const error = describeError(call, style);

@@ -12,9 +12,10 @@ import {
   NUMBER_OR_NULL,
   withDefault,
 } from '../schema.js';
-import { EDITED_FILE } from './edits.js';
+import { CHANGED_FILES, EDITED_FILE } from './edits.js';
 import { integer, SESSION_ID, string } from './parameters.js';
-import { CALL, OUTCOME, REQUEST, TEXT_STATE, WORK } from './rows.js';
+import { CALL, CALL_DETAILS, OUTCOME, REQUEST, TEXT_STATE, WORK } from './rows.js';
+import { SESSION } from './sessions.js';
 
 const TODO = Type.Object(
   { text: CONTENT, status: Type.Enum(['pending', 'in-progress', 'completed', 'cancelled']) },
@@ -69,9 +70,9 @@ const CONVERSATION_ITEM = Type.Union(
   { title: 'ConversationItem' },
 );
 /**
- * One item in a conversation. Its `id` is stable as it grows. `text` is Markdown, truncated to the
- * `chars` parameter, while the `chars` property is its full length. `request` is the call's
- * permission prompt.
+ * One item in a conversation. Its `id` is stable as it grows. `text` is truncated to the `chars`
+ * parameter, while the `chars` property is its full length. It's Markdown, except in a `prompt`.
+ * `request` is the call's permission prompt.
  *
  * After eight consecutive steps, the rest get a `fold`, whose `id` is that of its first item. Show
  * a single line, such as "12 more steps", for items that share a fold. Tests, failures and commits
@@ -98,15 +99,32 @@ const CONVERSATION = Type.Object({
   total: NUMBER,
   from: NUMBER,
   target: Type.Optional(NUMBER),
+  targetCall: Type.Optional(CALL),
   items: Type.Array(CONVERSATION_ITEM),
   todos: Type.Array(TODO),
   textState: TEXT_STATE,
 });
 /**
  * A window into a conversation of `total` items, starting at index `from`. `target` is the index of
- * the requested item, and `todos` is the latest to-do list.
+ * the requested item, `targetCall` is the call that the Event `at` belongs to, and `todos` is the
+ * latest to-do list.
  */
 export type Conversation = Data<typeof CONVERSATION>;
+
+const DOCUMENT = Type.Object({
+  session: SESSION,
+  parts: Type.Array(Type.Object({ item: CONVERSATION_ITEM, calls: Type.Array(CALL_DETAILS) })),
+  isCut: Type.Boolean(),
+  todos: Type.Array(TODO),
+  changes: CHANGED_FILES,
+});
+/**
+ * What an export shows, without secrets: each item with its whole text and its calls, including a
+ * subagent's. If `isCut` is set, the rest was too long.
+ */
+export type SessionDocument = Data<typeof DOCUMENT>;
+
+const EXPORTED = { sessionId: SESSION_ID, turn: integer('only the turn with this `number`') };
 
 export const CONVERSATION_ROUTES = routeTable(
   defineRoute('GET /api/sessions/{sessionId}/conversation', {
@@ -143,10 +161,17 @@ export const CONVERSATION_ROUTES = routeTable(
     response: Type.Object({ total: NUMBER, calls: Type.Array(CALL) }),
   }),
 
-  defineRoute('GET /api/sessions/{sessionId}/markdown', {
-    summary: 'the conversation and its changes as Markdown, without thinking or output',
+  defineRoute('GET /api/sessions/{sessionId}/document', {
+    summary: 'the whole conversation with its calls and changes, without secrets',
     scope: 'observe',
-    parameters: { sessionId: SESSION_ID, turn: integer('only the turn with this `number`') },
+    parameters: EXPORTED,
+    response: DOCUMENT,
+  }),
+
+  defineRoute('GET /api/sessions/{sessionId}/markdown', {
+    summary: 'the conversation and its changes as Markdown, without secrets, thinking or output',
+    scope: 'observe',
+    parameters: EXPORTED,
     response: Type.Object({ markdown: CONTENT }),
   }),
 );

@@ -81,7 +81,7 @@ const CHANGED_FILE = Type.Object(
  */
 export type ChangedFile = Data<typeof CHANGED_FILE>;
 
-const CHANGED_FILES = Type.Object({
+export const CHANGED_FILES = Type.Object({
   total: NUMBER,
   linesAdded: NUMBER_OR_NULL,
   linesRemoved: NUMBER_OR_NULL,

@@ -155,7 +155,7 @@ export const REQUEST = Type.Object(
 export type Request = Data<typeof REQUEST>;
 
 /** Input, error and output come from Events that are already gated for the caller. */
-const CALL_DETAILS = Type.Object({
+export const CALL_DETAILS = Type.Object({
   call: CALL,
   input: prefiltered(Type.Unknown()),
   error: prefiltered(Type.Unknown()),

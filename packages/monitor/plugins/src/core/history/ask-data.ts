@@ -1,13 +1,18 @@
 import type { Principal } from '@aepkit/access';
 import { listTokens } from '@aepkit/access/internal/token-store';
 import { ADAPTERS } from '@aepkit/adapters';
+import type { SettingSources } from '@aepkit/config';
+import { loadSomeSettings } from '@aepkit/config/internal';
+import { redactorOptions } from '@aepkit/config/internal/redaction';
 import { createApp } from '@aepkit/endpoint/internal';
+import { redactPlugin } from '@aepkit/endpoint/plugins';
 import { mapHistoryError } from '@aepkit/history/storage';
 import { tokenFile } from '@aepkit/history/storage/data-folder';
 import { openData } from '@aepkit/history/storage/maintenance';
 import { type AddRoute, createRouteHandler, routePattern } from '@aepkit/model/api/server';
 
 import { afterCatchingUp } from './catch-up.js';
+import { documentRoutes } from './conversation/document-routes.js';
 import { addLimitedRoutes } from './limited-history.js';
 import { createPrices } from './prices.js';
 import { readingRoutes } from './reading-routes.js';
@@ -25,6 +30,7 @@ const OWNER: Principal = { name: 'owner', scopes: new Set(['observe']), authenti
  * would. It takes no lock, so a monitor can start in the meantime.
  *
  * @param customPrices the `prices` setting
+ * @param sources where to find the `redact-*` settings, whose secrets an export hides
  * @throws {@link EndpointError} `data-unusable` if the history can't be opened.
  * @example
  * ```ts
@@ -35,6 +41,7 @@ export async function askData(
   folder: string,
   path: string,
   customPrices: readonly string[] = [],
+  sources?: SettingSources,
 ): Promise<Response> {
   // The tokens are only needed for people's names.
   const tokens = await listTokens(tokenFile(folder)).catch(() => []);
@@ -55,7 +62,12 @@ export async function askData(
   addLimitedRoutes(
     afterCatchingUp(api, history, CATCH_UP_MS),
     { history, readPeople },
-    (add, scopedHistory) => readingRoutes(add, scopedHistory, prices, readPeople),
+    (add, scopedHistory) => {
+      readingRoutes(add, scopedHistory, prices, readPeople);
+      documentRoutes(add, scopedHistory, () => ({
+        options: sources && readRedactorOptions(sources),
+      }));
+    },
   );
   sendersRoute(api, history, readPeople);
   try {
@@ -63,4 +75,9 @@ export async function askData(
   } finally {
     store.close();
   }
+}
+
+function readRedactorOptions(sources: SettingSources) {
+  const { settings } = redactPlugin as Required<typeof redactPlugin>;
+  return redactorOptions(loadSomeSettings(settings, sources).values);
 }

@@ -5,6 +5,7 @@ import type { AddRoute } from '@aepkit/model/api/server';
 import type { StateStore } from '@aepkit/plugin';
 
 import { changeRoutes } from './change-routes.js';
+import { documentRoutes } from './conversation/document-routes.js';
 import { deletionRoutes } from './deletion-routes.js';
 import { exportRoute } from './export-route.js';
 import type { People } from './limited-history.js';
@@ -25,9 +26,10 @@ const NO_STATE = {
 export async function addHistoryRoutes(api: AddRoute, store: MemoryHistory): Promise<void> {
   const prices = createPrices();
   // These routes only use methods that the in-memory history has.
-  const history = { ...(store as History), catalog: new SessionCatalog(store, prices) };
+  const history = { ...(store as unknown as History), catalog: new SessionCatalog(store, prices) };
   const readPeople = (): People => new Map();
   readingRoutes(api, history, prices, readPeople);
+  documentRoutes(api, history);
   requestsRoute(api, history);
   projectRoute(api, history, await openColors(NO_STATE, history.catalog));
   exportRoute(api, history);

@@ -12,6 +12,7 @@ import { afterAll, beforeAll, expect, it, onTestFinished, vi } from 'vitest';
 import { ndjson, post, startHistory } from '../support.js';
 
 const CONVERSATION = 'GET /api/sessions/{sessionId}/conversation';
+const DOCUMENT = 'GET /api/sessions/{sessionId}/document';
 const START = Date.now() - 600_000;
 
 let monitor: TestEndpoint;
@@ -202,7 +203,95 @@ it('steps after the eighth fold, except for tests, failures and commits', async 
     ...['text', ...calls(9)],
   ]);
   const { markdown } = await api.call('GET /api/sessions/{sessionId}/markdown', { sessionId });
-  expect(markdown).toContain('- `ls`\n- *3 more steps*\n- `npm test` · passed\n- *2 more steps*\n');
+  expect(markdown?.match(/^- `ls`$/gm)).toHaveLength(22);
+});
+
+it("an export has every call in full, including a subagent's", async () => {
+  const { sessionId, add } = await startSession('whole');
+  const script = `cat <<EOF\n  a  \`b\`\n${'x'.repeat(2000)}\nEOF`;
+  const output = 'line\n'.repeat(20_000);
+  await add(
+    ...['a', 'b', 'c', 'd'].flatMap((name) => use('Read', { file_path: `/shop/${name}` })),
+    ...use('Bash', { command: script, description: 'Print it' }, output),
+    ...use('TodoWrite', { todos: [{ content: 'Dropped later', status: 'pending' }] }),
+    ...use('Agent', { description: 'Audit', prompt: 'Check all' }, { agentId: 'sub' }),
+    ask('Bash', { command: './check.sh' }, { subagent: 'sub' }),
+    done('Bash', 'checked'),
+  );
+  const { parts } = await api.call(DOCUMENT, { sessionId });
+  const outputs = parts.flatMap(({ calls }) => calls.map((call) => call.output?.text));
+  expect(outputs).toEqual(['', '', '', '', output, '', 'agentId: sub', 'checked']);
+
+  const { markdown } = await api.call('GET /api/sessions/{sessionId}/markdown', { sessionId });
+  for (const text of [
+    'the output of calls are left out',
+    '- Read `c`\n- Read `d`\n',
+    script.replace(/^/gm, '  > '),
+    '> description: Print it',
+    'content: Dropped later',
+    '> prompt: Check all',
+    '\n  - `./check.sh`',
+  ]) {
+    expect(markdown).toContain(text);
+  }
+  expect(markdown).not.toContain('checked');
+});
+
+it('an export hides secrets before anything is cut, and the conversation keeps them', async () => {
+  const { sessionId, add } = await startSession('secrets');
+  const token = `ghp_${'Zq7Kx9'.repeat(6)}`;
+  const cutAt = (chars: number): string => `${'x'.repeat(chars - 12)}:${token}`;
+  await add(
+    ['x.a.message.submitted', { text: cutAt(80) }, second(-1)],
+    say('Sign in with tiger-4217, kim@example.com'),
+    ...runs('DB_PASSWORD=tiger-4217 ./deploy /home/dev', token),
+    ...use('mcp__db__open', { password: 'opensesame', pin: 7 }),
+    ask('Bash', { command: cutAt(1000) }),
+    ['tool.failed', { tool: { name: 'Bash', call_id: 'Bash' }, error: { message: cutAt(1000) } }],
+    ...use('Write', { file_path: 'a.js', content: `use('${token}')\n` }, { type: 'create' }),
+    ...runs('TOKEN=tool.requested make'),
+  );
+  const secrets = /ghp_Z|tiger|opensesame/;
+  expect(JSON.stringify(await api.call(CONVERSATION, { sessionId }))).toMatch(secrets);
+  for (const route of [DOCUMENT, 'GET /api/sessions/{sessionId}/markdown'] as const) {
+    const text = JSON.stringify(await api.call(route, { sessionId }));
+    expect(text).not.toMatch(secrets);
+    expect(text).toMatch(/kim@example.com[^]*deploy \/home\/dev[^]* make[^]*\+use\('\[REDACTED/);
+  }
+});
+
+it('a hit leads to its call, even inside a subagent', async () => {
+  const { sessionId, add } = await startSession('hit');
+  await add(
+    ...use('Agent', { description: 'Audit' }, { agentId: 'sub' }),
+    ask('Bash', { command: './check.sh' }, { subagent: 'sub' }),
+    ['attention.requested', { kind: 'permission', prompt: 'May I?' }, { cause: 'hit-4' }],
+    done('Bash', 'a meerkat'),
+    say('Fine.'),
+  );
+  const open = (at: string) => api.call(CONVERSATION, { sessionId, at, count: 1 });
+  for (const at of ['hit-4', 'hit-5', 'hit-6']) {
+    expect(await open(at)).toMatchObject({
+      items: [{ kind: 'subagent' }],
+      targetCall: { text: './check.sh' },
+    });
+  }
+  expect(await open('hit-7')).not.toHaveProperty('targetCall');
+});
+
+it('an answer is only cut like any other text', async () => {
+  const { sessionId, add, read } = await startSession('answer');
+  const answer = 'word '.repeat(500);
+  await add(
+    ...use(
+      'AskUserQuestion',
+      { questions: [{ question: 'Why?' }] },
+      { answers: { 'Why?': answer } },
+    ),
+  );
+  const { items } = await api.call(CONVERSATION, { sessionId });
+  expect(items.at(-1)).toMatchObject({ questions: [{ answer }] });
+  expect((await read({ chars: 4 })).at(-1)).toMatch(/answered: word$/);
 });
 
 it('a turn that has fallen silent ends as interrupted', async () => {
@@ -391,6 +480,7 @@ it('a caller without a key gets the shape of a conversation, and nothing of its 
     items: [{ text: null }, { text: null, chars: 0 }],
   });
   for (const refused of [
+    () => guest.call(DOCUMENT, { sessionId }),
     () => guest.call('GET /api/sessions/{sessionId}/markdown', { sessionId }),
     () => guest.call('GET /api/sessions/{sessionId}/files', { sessionId, path: '/shop/a' }),
     () => guest.call('GET /api/search', { changed: 'a' }),

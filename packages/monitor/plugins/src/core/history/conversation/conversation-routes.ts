@@ -1,40 +1,28 @@
 import { type ConversationItem, ROUTES } from '@aepkit/model/api';
-import { WHOLE_TEXT_CHARS } from '@aepkit/model/api/client';
 import type { AddRoute } from '@aepkit/model/api/server';
 import { RouteError } from '@aepkit/utils/http';
 
 import type { CatalogReader } from '../sessions/catalog.js';
-import { viewSessions } from '../sessions/rows.js';
-import {
-  findEvent,
-  requireContentAccess,
-  unknownCall,
-  unknownEvent,
-  unknownSession,
-} from '../views.js';
+import { findEvent, unknownCall, unknownEvent } from '../views.js';
 import { createChangesReader, editRoutes } from './edit-routes.js';
 import { changesTodos, type Entry, listCalls } from './entries.js';
 import { readItems, viewSessionCall, viewTodos } from './items.js';
-import { toMarkdown } from './markdown.js';
 import { createSessionOpener, type OpenSession } from './sessions.js';
 import { readTodos } from './todo-lists.js';
 
 /** A window is cut short once its text reaches this size. */
 const MAX_WINDOW_CHARS = 8_000_000;
-/** Exports truncate each diff, so that a lockfile doesn't bury the rest. */
-const EXPORTED_CHANGES = { from: 0, count: 1000, lines: 400 };
 
 export function conversationRoutes(api: AddRoute, history: CatalogReader): void {
   const openSession = createSessionOpener(history);
-  const readChanges = createChangesReader(history);
-  editRoutes(api, openSession, readChanges);
+  editRoutes(api, openSession, createChangesReader(history));
 
   api(ROUTES['GET /api/sessions/{sessionId}/conversation'], async (input, caller) => {
     const { sessionId, at, count } = input;
     const session = await openSession(sessionId, caller);
     const { entries, textState } = session;
-    const locator = at === undefined ? input : await locateEvent(history, sessionId, at);
-    const target = findEntryIndex(session, locator);
+    const located = at === undefined ? undefined : await locateEvent(history, session, at);
+    const target = findEntryIndex(session, located ?? input);
     const start =
       target === undefined ? (input.from ?? entries.length - count) : target - input.lead;
     const from = Math.max(0, start);
@@ -47,7 +35,10 @@ export function conversationRoutes(api: AddRoute, history: CatalogReader): void 
       if (chars >= MAX_WINDOW_CHARS) break;
     }
     const todos = viewTodos(await readTodos(session));
-    return { total: entries.length, from, target, items, todos, textState };
+    const numbers = located?.call === undefined ? [] : [located.call];
+    const [row] = (await session.readRows('calls', numbers)).values();
+    const targetCall = row && viewSessionCall(session, row);
+    return { total: entries.length, from, target, targetCall, items, todos, textState };
   });
 
   api(ROUTES['GET /api/sessions/{sessionId}/conversation/{item}/calls'], async (input, caller) => {
@@ -61,20 +52,6 @@ export function conversationRoutes(api: AddRoute, history: CatalogReader): void 
     const rows = await session.readRows('calls', numbers);
     const calls = numbers.flatMap((number) => rows.get(number) ?? []);
     return { total: entryCalls.length, calls: calls.map((call) => viewSessionCall(session, call)) };
-  });
-
-  api(ROUTES['GET /api/sessions/{sessionId}/markdown'], async ({ sessionId, turn }, caller) => {
-    requireContentAccess(caller);
-    const session = await openSession(sessionId, caller);
-    const [summary] = await viewSessions(history, await history.sessions({ sessionId }), caller);
-    if (summary === undefined) throw unknownSession();
-
-    const entries = session.entries.filter((entry) => turn === undefined || entry.turn === turn);
-    if (turn !== undefined && entries.length === 0) throw unknownTurn();
-    const items = readItems(session, entries, WHOLE_TEXT_CHARS);
-    const todos = turn === undefined ? viewTodos(await readTodos(session)) : [];
-    const changes = await readChanges(session, { turn, ...EXPORTED_CHANGES });
-    return { markdown: await toMarkdown(summary, items, { changes, todos }) };
   });
 }
 
@@ -90,7 +67,7 @@ interface Target {
 
 async function locateEvent(
   history: CatalogReader,
-  sessionId: number,
+  { rows: { sessionId, requests } }: OpenSession,
   event: string,
 ): Promise<Target> {
   const stored = await findEvent(history, sessionId, event);
@@ -98,7 +75,8 @@ async function locateEvent(
 
   // Don't search by time: a call's start moves past any wait for permission.
   const [call] = await history.rows('calls', { sessionId, event, columns: ['number'], limit: 1 });
-  return { event, time: Date.parse(stored.event.time), call: call?.number };
+  const number = call?.number ?? requests.find((request) => request.event === event)?.call;
+  return { event, time: Date.parse(stored.event.time), call: number ?? undefined };
 }
 
 /**
@@ -148,6 +126,6 @@ function unknownItem(): RouteError {
   return new RouteError(404, 'unknown-item', detail);
 }
 
-function unknownTurn(): RouteError {
+export function unknownTurn(): RouteError {
   return new RouteError(404, 'unknown-turn', 'the session has no such turn');
 }

@@ -42,8 +42,11 @@ type ChangesQuery = Omit<HandlerInput<Routes['GET /api/sessions/{sessionId}/file
 
 type ChangesReader = (session: OpenSession, query: ChangesQuery) => Promise<ChangedFiles>;
 
-/** Creates a caching reader for a session's net changes. */
-export function createChangesReader(history: HistoryReader): ChangesReader {
+/** Creates a caching reader for a session's net changes, which stops at `maxChars` of diffs. */
+export function createChangesReader(
+  history: HistoryReader,
+  maxChars = MAX_RESPONSE_CHARS,
+): ChangesReader {
   const cache: NetChangeCache = new BoundedMap(MAX_CACHED_FILES);
 
   return async (session, { turn, after, until, path, lines, from, count }) => {
@@ -82,7 +85,7 @@ export function createChangesReader(history: HistoryReader): ChangesReader {
     return {
       total: files.length,
       ...sumLines(files.map(({ file }) => file)),
-      files: await addDiffs(session, files.slice(from, from + count), lines),
+      files: await addDiffs(session, files.slice(from, from + count), lines, maxChars),
       lastEdit: edits.at(-1)?.event ?? after ?? null,
       mayMissShellEdits: listCommands(rows)
         .filter(isInScope)
@@ -201,6 +204,7 @@ async function addDiffs(
   session: OpenSession,
   netFiles: readonly NetFile[],
   maxLines: number,
+  maxChars: number,
 ): Promise<ChangedFile[]> {
   if (maxLines === 0) return netFiles.map(({ file }) => file);
   const reader = new DiffReader();
@@ -211,7 +215,7 @@ async function addDiffs(
     const diffs = viewDiffs(change?.diffs ?? [], maxLines);
     files.push({ ...file, diffs });
     chars += diffs.reduce((sum, diff) => sum + countChars(diff), 0);
-    if (chars >= MAX_RESPONSE_CHARS) break;
+    if (chars >= maxChars) break;
   }
   return files;
 }

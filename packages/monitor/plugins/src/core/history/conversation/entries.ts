@@ -40,8 +40,13 @@ type TimedRow = { readonly time: number; readonly turn: number | null } & (
   { readonly message: MessageRow } | { readonly call: CallRow } | { readonly request: RequestRow }
 );
 
+export interface EntryOptions {
+  /** Whether the calls that change the to-do list get entries too. */
+  readonly listsTodoCalls?: boolean;
+}
+
 /** Session-wide lookups, keyed by call number. */
-interface CallInfo {
+interface CallInfo extends EntryOptions {
   readonly subagents: Subagents;
   readonly requests: ReadonlyMap<number | null, RequestRow>;
   readonly editing: ReadonlySet<number>;
@@ -49,9 +54,10 @@ interface CallInfo {
 }
 
 /** Returns a session's entries in reading order. */
-export function buildEntries(rows: SessionRows): readonly Entry[] {
+export function buildEntries(rows: SessionRows, options: EntryOptions): readonly Entry[] {
   const promptedRequests = rows.requests.filter(({ outcome }) => outcome !== 'auto');
   const info: CallInfo = {
+    ...options,
     subagents: linkSubagents(rows),
     requests: new Map(promptedRequests.map((request) => [request.call, request])),
     editing: new Set(Array.from(rows.edits.values(), ({ call }) => call)),
@@ -149,7 +155,7 @@ class TurnBuilder {
     if (call.subagent === null) this.#lastText = null;
     const request = this.#info.requests.get(call.number);
     // The to-do list is shown separately.
-    if (changesTodos(call) && request === undefined) return;
+    if (changesTodos(call) && request === undefined && this.#info.listsTodoCalls !== true) return;
 
     const kind = this.#chooseKind(call, request);
     this.#addToEntry(kind, call, request);

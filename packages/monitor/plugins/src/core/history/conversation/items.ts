@@ -188,7 +188,11 @@ class ItemReader {
 
     const { input, result } = await this.#session.readPayload(row);
     if (entry.kind === 'question') {
-      return { kind: 'question', questions: findQuestions(input, result), request };
+      const questions = findQuestions(input, result).map(({ question, answer }) => ({
+        question,
+        answer: this.#truncate(answer ?? undefined).text,
+      }));
+      return { kind: 'question', questions, request };
     }
     if (entry.kind === 'plan') {
       // A person can edit the plan before they approve it.

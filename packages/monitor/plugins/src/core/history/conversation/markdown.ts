@@ -1,17 +1,37 @@
 // A conversation as a Markdown document, for people and for other agents. It leaves out thinking
 // and the output of calls.
-import { describeWork, formatCost, OUTCOME_NAMES } from '@aepkit/model/activity';
-import type { ChangedFile, ChangedFiles, ConversationItem, Session, Todo } from '@aepkit/model/api';
 import {
-  describeFold,
+  describeWork,
+  formatCost,
+  formatData,
+  OUTCOME_NAMES,
+  shortenPaths,
+  splitInput,
+} from '@aepkit/model/activity';
+import type {
+  CallDetails,
+  ChangedFile,
+  ChangedFiles,
+  ConversationItem,
+  Request,
+  Session,
+  SessionDocument,
+  Todo,
+} from '@aepkit/model/api';
+import {
+  CUT_NOTE,
+  describeCall,
   describeItem,
   formatChange,
   SHELL_EDITS_NOTE,
 } from '@aepkit/model/api/client';
-import { formatCount } from '@aepkit/utils';
+import { formatCount, isObject } from '@aepkit/utils';
 
-/** Longer documents are truncated with a note. */
-const MAX_CHARS = 32_000_000;
+const STYLE = { code: toCode, plain: escapeMarkdown };
+const NO_OUTPUT_NOTE = 'Thinking and the output of calls are left out. The HTML export has them.';
+/** One line of words, which Markdown can't take for anything else. */
+const PLAIN_PROSE = /^\p{L}(?:[\p{L}\p{N},.;?!'’"()-]| (?! ))*$/u;
+const MAX_PROSE_CHARS = 10_000;
 /** An image could load from any server, and HTML could break out of its blockquote. */
 const IMAGE_OR_HTML = /!\[|<[a-z/!?]/i;
 /** Whatever a terminal, an editor or a model may take for the end of a line. */
@@ -21,30 +41,22 @@ const LINE_BREAK = /\r\n|[\n\v\f\r\u0085\u2028\u2029]/;
  * Returns the document. Every text of the session is quoted, so that it can't pass for a heading or
  * for another speaker's label.
  */
-export async function toMarkdown(
-  session: Session,
-  items: AsyncIterable<ConversationItem>,
-  { changes, todos }: { readonly changes: ChangedFiles; readonly todos: readonly Todo[] },
-): Promise<string> {
+export function toMarkdown({ session, parts, isCut, todos, changes }: SessionDocument): string {
   let document = toHeading(session);
-  const { textState } = changes;
-  if (textState === 'not-stored' && session.turns > 0) {
-    document += "\n\nThis conversation wasn't saved.";
-  }
+  const isSaved = changes.textState !== 'not-stored' || session.turns === 0;
+  document += `\n\n${isSaved ? NO_OUTPUT_NOTE : "This conversation wasn't saved."}`;
 
   let wasStep = false;
-  for await (const item of items) {
-    const isSkipped = item.fold === undefined ? item.kind === 'thinking' : item.fold.id !== item.id;
-    if (isSkipped) continue;
-    if (document.length > MAX_CHARS) {
-      return `${document}\n\nThe rest is too long. Export it turn by turn.\n`;
-    }
-    const block = toBlock(item);
+  for (const part of parts) {
+    const { kind } = part.item;
+    if (kind === 'thinking') continue;
+    const block = toPart(part, session.folder);
     // Consecutive steps form one list.
-    const isStep = !['prompt', 'text', 'end'].includes(item.kind) && block.startsWith('- ');
+    const isStep = !['prompt', 'text', 'end'].includes(kind) && block.startsWith('- ');
     document += (isStep && wasStep ? '\n' : '\n\n') + block;
     wasStep = isStep;
   }
+  if (isCut) return `${document}\n\n${CUT_NOTE}\n`;
   if (todos.length > 0) document += `\n\n## Tasks\n\n${todos.map(toCheckbox).join('\n')}`;
   return `${[document, ...toChanges(changes)].join('\n\n')}\n`;
 }
@@ -78,15 +90,44 @@ function toHeading(summary: Session): string {
   return [`# ${escapeMarkdown(name)}`, '', ...lines].join('\n');
 }
 
+function toPart({ item, calls }: SessionDocument['parts'][number], folder: string | null): string {
+  // These items only summarize their calls.
+  const isReplaced = item.kind === 'call' || item.kind === 'calls';
+  const request = item.kind === 'call' ? item.request : null;
+  const lines = calls.flatMap((call) => toCallLines(call, request, folder));
+  return (isReplaced ? lines : [toBlock(item), ...lines.map(indent)]).join('\n');
+}
+
+/** Returns a call's line, followed by whatever of its input and denial the line doesn't show. */
+function toCallLines(details: CallDetails, request: Request | null, folder: string | null) {
+  const { call, input } = details;
+  const line = describeCall({ call, count: 1, request }, STYLE);
+  const isInLine = (value: unknown, format = toCode): boolean =>
+    typeof value === 'string' && value === toLine(value) && line.includes(format(value));
+  const isPathInLine = (value: unknown): boolean =>
+    typeof value === 'string' && isInLine(shortenPaths(value, folder));
+
+  const { command, rest } = splitInput(call.tool, input);
+  const fields = isObject(rest) ? Object.values(rest) : [rest];
+  const note = call.outcome === 'denied' ? call.error : null;
+  const blocks = [
+    ...(command === undefined || isPathInLine(command) ? [] : [command]),
+    ...(rest === undefined || fields.every(isPathInLine) ? [] : [formatData(rest)]),
+    ...(note === null || isInLine(note, escapeMarkdown) ? [] : [note]),
+  ];
+  return [`- ${line}`, ...blocks.map((text) => indent(quoteLines(toCodeBlock(text))))];
+}
+
 function toBlock(item: ConversationItem): string {
-  if (item.fold !== undefined) return `- *${describeFold(item)}*`;
-  const line = describeItem(item, { code: toCode, plain: escapeMarkdown });
+  const line = describeItem(item, STYLE);
   switch (item.kind) {
     case 'prompt':
     case 'notice': {
       const heading = item.startsTurn ? `## Turn ${item.turn}, ${formatUtc(item.time)}\n\n` : '';
       if (item.text === null) return heading.trim();
-      return heading + (item.kind === 'prompt' ? `**You:**\n\n${quote(item.text)}` : `*${line}*`);
+      return (
+        heading + (item.kind === 'prompt' ? `**You:**\n\n${quoteTyped(item.text)}` : `*${line}*`)
+      );
     }
     case 'text':
       return `**Agent:**\n\n${quote(item.text ?? '')}`;
@@ -94,21 +135,43 @@ function toBlock(item: ConversationItem): string {
       return `**${line}**`;
     case 'plan':
     case 'subagent':
-      return item.text === null ? `- ${line}` : `- ${line}\n${quote(item.text, '  ')}`;
+      return item.text === null ? `- ${line}` : `- ${line}\n${indent(quote(item.text))}`;
+    case 'question':
+      return item.questions.map(toAnswer).join('\n') || `- ${line}`;
     default:
       return `- ${line}`;
   }
+}
+
+function toAnswer({ question, answer }: { question: string | null; answer: string | null }) {
+  const asked = question === null ? '- Asked a question.' : `- Asked: ${escapeMarkdown(question)}`;
+  return answer === null ? asked : `${asked} You answered:\n${indent(quoteTyped(answer))}`;
 }
 
 function toCheckbox({ text, status }: Todo): string {
   return `- [${status === 'completed' ? 'x' : ' '}] ${escapeMarkdown(text ?? '')}`;
 }
 
-function quote(text: string, indent = ''): string {
-  return (IMAGE_OR_HTML.test(text) ? toCodeBlock(text.trim()) : text.trim())
+/** Quotes an agent's Markdown. */
+function quote(text: string): string {
+  return quoteLines(IMAGE_OR_HTML.test(text) ? toCodeBlock(text.trim()) : text.trim());
+}
+
+/** Quotes a person's text so that it reads as typed, both rendered and as source. */
+function quoteTyped(text: string): string {
+  const isProse = text.length <= MAX_PROSE_CHARS && PLAIN_PROSE.test(text);
+  return quoteLines(isProse ? text : toCodeBlock(text));
+}
+
+function quoteLines(text: string): string {
+  return text
     .split(LINE_BREAK)
-    .map((line) => `${indent}> ${line}`.trimEnd())
+    .map((line) => (line === '' ? '>' : `> ${line}`))
     .join('\n');
+}
+
+function indent(lines: string): string {
+  return `  ${lines.replaceAll('\n', '\n  ')}`;
 }
 
 function toCodeBlock(text: string, language = 'text'): string {
@@ -128,7 +191,7 @@ function longestBacktickRun(text: string): number {
 }
 
 function escapeMarkdown(text: string): string {
-  return toLine(text).replace(/^#|[\\`*_[\]<>~]/g, '\\$&');
+  return toLine(text).replace(/^#|&(?=#?\w+;)|[\\`*_[\]<>~]/g, '\\$&');
 }
 
 function toLine(text: string): string {

@@ -17,7 +17,7 @@ import { Slices } from '@aepkit/utils/slices';
 
 import { readNumbered } from '../read-rows.js';
 import { findSummary, statusOf, unknownSession } from '../views.js';
-import { buildEntries, type Entry, toEnd } from './entries.js';
+import { buildEntries, type Entry, type EntryOptions, toEnd } from './entries.js';
 import { readSessionRows, type SessionRows } from './session-rows.js';
 
 /** Number of sessions to cache. */
@@ -57,7 +57,10 @@ export interface OpenSession extends CachedSession {
 /** Opens a session. Rejects with `unknown-session`. */
 export type SessionOpener = (sessionId: number, caller: Principal) => Promise<OpenSession>;
 
-export function createSessionOpener(history: HistoryReader): SessionOpener {
+export function createSessionOpener(
+  history: HistoryReader,
+  options: EntryOptions = {},
+): SessionOpener {
   const cache = new BoundedMap<CachedSession>(MAX_SESSIONS);
 
   return async (sessionId, caller) => {
@@ -72,7 +75,7 @@ export function createSessionOpener(history: HistoryReader): SessionOpener {
     if (cached?.revision !== revision) {
       const rows = await readSessionRows(history, { sessionId, activity }, cached?.rows);
       const todoChanges = cached?.todoChanges ?? new Map<string, TodoChange | undefined>();
-      cached = { revision, rows, entries: buildEntries(rows), todoChanges };
+      cached = { revision, rows, entries: buildEntries(rows, options), todoChanges };
     }
     cache.set(String(sessionId), cached);
 
