@@ -1,17 +1,30 @@
 // Renders a session as a standalone HTML file, for both the page and `aep show`.
-import type { ChangedFiles, ConversationItem } from '@aepkit/model/api';
-import { type Client, countMissingLines, SHELL_EDITS_NOTE } from '@aepkit/model/api/client';
+import type { CallDetails, ChangedFiles, SessionDocument } from '@aepkit/model/api';
+import {
+  type Client,
+  countMissingLines,
+  CUT_NOTE,
+  SHELL_EDITS_NOTE,
+} from '@aepkit/model/api/client';
 import { formatCount } from '@aepkit/utils';
+import type { ComponentChildren } from 'preact';
 import { renderToString } from 'preact-render-to-string';
 
+import { CallSections } from '../content/call.js';
 import { Commits, FileDiffs, FileTitle } from '../content/changes.js';
-import { FoldLine, isStep, Message, StepError, StepLine } from '../content/conversation.js';
+import {
+  CallLine,
+  isStep,
+  ItemText,
+  Message,
+  StepError,
+  StepLine,
+} from '../content/conversation.js';
 import { formatClock, formatDate, joinParts, visible } from '../lib/format.js';
 import { sum } from '../lib/utils.js';
 import { HasScript } from '../markdown/code-block.js';
-import { Markdown } from '../markdown/markdown.js';
 import { loadGrammars } from '../syntax/syntax.js';
-import { type Content, loadContent, type Selection } from './load.js';
+import { IsWhole } from '../ui/text.js';
 import styles from './styles.css?inline';
 
 /** Defense in depth: even if an agent injected HTML, it couldn't run or load anything. */
@@ -20,14 +33,18 @@ const POLICY = "default-src 'none'; style-src 'unsafe-inline'; base-uri 'none'; 
 /** Loads a session, or one of its turns, and renders it as an HTML document. */
 export async function renderDocument(
   client: Pick<Client, 'call'>,
-  selection: Selection,
+  selection: { readonly sessionId: number; readonly turn?: number | undefined },
 ): Promise<string> {
-  const content = await loadContent(client, selection);
+  const content = await client.call('GET /api/sessions/{sessionId}/document', selection);
+  // A data folder doesn't list the agents.
+  const { agents } = await client.call('GET /api/agents').catch(() => ({ agents: [] }));
+  const { agent } = content.session;
+  const title = agents.find((each) => each.agent === agent)?.title ?? agent;
   await loadGrammars();
-  return `<!doctype html>\n${renderToString(<Document {...content} />)}\n`;
+  return `<!doctype html>\n${renderToString(<Document {...content} agent={title} />)}\n`;
 }
 
-function Document({ session, agent, items, changes }: Content) {
+function Document({ session, agent, parts, isCut, changes }: SessionDocument & { agent: string }) {
   const { name, folder, branch, model, startedAt } = session;
   const started = `${formatDate(startedAt, 0)}, ${formatClock(startedAt)}`;
   return (
@@ -50,7 +67,8 @@ function Document({ session, agent, items, changes }: Content) {
               <p class="dim">The text of this session isn’t available.</p>
             )}
             <section class="thread" aria-label="Conversation">
-              {[...Map.groupBy(items, ({ id, fold }) => fold?.id ?? id).values()].map(renderGroup)}
+              <IsWhole value>{parts.map(renderPart)}</IsWhole>
+              {isCut && <p class="aside">{CUT_NOTE}</p>}
             </section>
             {changes.textState === 'shown' && changes.total > 0 && <Changes {...changes} />}
           </HasScript>
@@ -60,45 +78,52 @@ function Document({ session, agent, items, changes }: Content) {
   );
 }
 
-/** Renders a single item, or a collapsed group of steps. */
-function renderGroup(items: readonly ConversationItem[]) {
-  const fold = items[0]?.fold;
-  if (fold === undefined) return items.map(renderItem);
+function renderPart({ item, calls }: SessionDocument['parts'][number]) {
+  const text = 'text' in item && item.text !== null && <ItemText item={item} text={item.text} />;
+  if (!isStep(item)) {
+    return (
+      <>
+        <div data-item={item.kind}>
+          <Message item={item}>{text}</Message>
+        </div>
+        {calls.length > 0 && <div data-item="step">{calls.map(renderCall)}</div>}
+      </>
+    );
+  }
+  const line = <StepLine item={item} />;
+  const isOneCall = calls.length === 1 && item.kind !== 'subagent';
   return (
-    <details data-item="step">
-      <summary class="step">
-        <FoldLine steps={fold.steps} />
-      </summary>
-      {items.map(renderItem)}
-    </details>
+    <div data-item="step">
+      {text === false && calls.length === 0 ? (
+        <p class="step">{line}</p>
+      ) : (
+        <Closed line={line}>
+          {text && <div class="markdown">{text}</div>}
+          {calls.map(isOneCall ? renderDetails : renderCall)}
+        </Closed>
+      )}
+      {item.kind === 'call' && <StepError call={item.call} />}
+    </div>
   );
 }
 
-function renderItem(item: ConversationItem) {
-  const text = 'text' in item && item.text !== null && <Markdown text={item.text} />;
-  if (!isStep(item)) {
-    return (
-      <div data-item={item.kind}>
-        <Message item={item}>{text}</Message>
-      </div>
-    );
-  }
-  if (text === false) {
-    return (
-      <div data-item="step">
-        <p class="step">
-          <StepLine item={item} />
-        </p>
-        {item.kind === 'call' && <StepError call={item.call} />}
-      </div>
-    );
-  }
+function renderCall(details: CallDetails) {
+  return <Closed line={<CallLine call={details.call} />}>{renderDetails(details)}</Closed>;
+}
+
+function renderDetails(details: CallDetails) {
   return (
-    <details data-item="step">
-      <summary class="step">
-        <StepLine item={item} />
-      </summary>
-      <div class="step-content markdown">{text}</div>
+    <div class="call-details">
+      <CallSections {...details} />
+    </div>
+  );
+}
+
+function Closed({ line, children }: { line: ComponentChildren; children: ComponentChildren }) {
+  return (
+    <details>
+      <summary class="step">{line}</summary>
+      <div class="step-content">{children}</div>
     </details>
   );
 }
@@ -120,6 +145,9 @@ function Changes(changes: ChangedFiles) {
           </section>
         );
       })}
+      {changes.total > changes.files.length && (
+        <p class="dim">And {formatCount(changes.total - changes.files.length, 'more file')}.</p>
+      )}
       <Commits {...changes} />
     </section>
   );

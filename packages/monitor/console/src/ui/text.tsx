@@ -2,8 +2,8 @@
 import { toPlainText } from '@aepkit/model/activity';
 import { splitAtRightToLeftWords } from '@aepkit/model/preview';
 import { formatCount } from '@aepkit/utils';
-import type { VNode } from 'preact';
-import { useState } from 'preact/hooks';
+import { createContext, type VNode } from 'preact';
+import { useContext, useState } from 'preact/hooks';
 
 import { visible } from '../lib/format.js';
 import { Button } from './button.js';
@@ -17,6 +17,9 @@ const ERROR_LINE = /^([ \t]*(?:\w*error|fatal|panic)\b.*)/im;
 const LINE_CHARS = 300;
 /** Allows for the Markdown syntax and link targets that get stripped. */
 const SOURCE_CHARS = 1000;
+
+/** Whether texts and calls are shown uncut, as in an export and where a search hit leads. */
+export const IsWhole = createContext(false);
 
 interface Renderers {
   readonly match: (part: string) => VNode;
@@ -95,7 +98,7 @@ export function ShowMore({ rest, missing = 0, onClick }: ShowMoreProps) {
 /** Shows a call's input or output a page at a time, with error lines highlighted. */
 export function Output({ text, isCommand = false }: { text: string; isCommand?: boolean }) {
   const [pages, setPages] = useState(0);
-  const visibleText = truncate(text, sizeAfter(pages, FIRST_PAGE));
+  const visibleText = useContext(IsWhole) ? text : truncate(text, sizeAfter(pages, FIRST_PAGE));
   return (
     <>
       <pre>

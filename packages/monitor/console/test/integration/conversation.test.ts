@@ -165,6 +165,19 @@ it('the saved HTML file has the whole session, and loads and runs nothing', asyn
   }
 });
 
+it('a hit in the middle of a long output opens on its word', async ({ monitor, open, page }) => {
+  const stdout = `${'log\n'.repeat(1500)}an ocelot\n${'log\n'.repeat(1500)}`;
+  const steps = [...call('Bash', { command: 'make' }, { stdout }), say('Built.\n\n'.repeat(50))];
+  await importSteps(monitor, 'hit', [['run.started', { prompt: 'Build it' }], ...steps]);
+  await open('/sessions?q=OCELOT');
+  await link(page, /an ocelot/).click();
+  await expect.poll(() => page.evaluate('getSelection().toString()')).toBe('ocelot');
+  const top = await page.evaluate<number>(
+    'getSelection().getRangeAt(0).getBoundingClientRect().top / innerHeight',
+  );
+  expect(top).toBeCloseTo(0.5, 0);
+});
+
 it('the conversation opens at its end, follows, and keeps its place when other items load', async ({
   monitor,
   open,

@@ -96,11 +96,12 @@ function Hits({ session: { sessionId }, hits, count, isCapped }: SearchResult) {
       {hits.map(({ event, place, tool, text, matches }) => {
         const isEdit =
           (place === 'path' || place === 'output') && findToolAction(tool ?? '') === 'edit';
+        const word = matches[0] && text.slice(...matches[0]);
         const Text = CODE_PLACES.includes(place) ? 'code' : 'bdi';
         return (
           <a
             key={`${event} ${place}`}
-            href={sessionHref(sessionId, { tab: 'conversation', at: event })}
+            href={sessionHref(sessionId, { tab: 'conversation', at: event, word })}
             data-row
           >
             <span class="small dim">{isEdit ? 'Edit' : PLACE_NAMES[place]}</span>{' '}

@@ -1,14 +1,16 @@
 // Interactive conversation items. Step details and long texts are loaded on demand.
-import type { ConversationItem, Cost, Session } from '@aepkit/model/api';
+import { computeOutcome } from '@aepkit/model/activity';
+import type { Call, ConversationItem, Cost, Session } from '@aepkit/model/api';
 import { MAX_PAGE_ROWS, WHOLE_TEXT_CHARS } from '@aepkit/model/api/client';
 import { formatCount } from '@aepkit/utils';
 import type { ComponentChildren } from 'preact';
-import { useMemo, useState } from 'preact/hooks';
+import { useContext, useMemo, useState } from 'preact/hooks';
 
 import {
   CallLine,
   FoldLine,
   isStep,
+  ItemText,
   Message,
   StepError,
   type StepItem,
@@ -18,15 +20,16 @@ import { now, openRequests } from '../../../data/live.js';
 import { useLoad } from '../../../data/load.js';
 import { formatDuration } from '../../../lib/format.js';
 import { sessionHref } from '../../../lib/route.js';
-import { Markdown } from '../../../markdown/markdown.js';
 import { describeApprover } from '../../../requests/wording.js';
 import { Button } from '../../../ui/button.js';
 import { Await, Failure } from '../../../ui/states.js';
-import { ShowMore, sizeAfter, truncate } from '../../../ui/text.js';
+import { IsWhole, ShowMore, sizeAfter, truncate } from '../../../ui/text.js';
 import { CallDetails } from '../shared/call-details.js';
+import { Hit } from './hit.js';
 import { CONVERSATION, FIRST_CHARS, type ItemWindow } from './window.js';
 
 const FIRST_TEXT = { lines: 60, chars: FIRST_CHARS };
+const WHOLE_TEXT = { lines: WHOLE_TEXT_CHARS, chars: WHOLE_TEXT_CHARS };
 const FIRST_CALLS = 30;
 const MAX_TURN_COSTS = 1000;
 const COSTS_RELOAD_MS = 5000;
@@ -60,7 +63,10 @@ export function Items({ session, loaded }: { session: Session; loaded: ItemWindo
     } else if (!(isAsking && 'request' in item && item.request?.outcome === 'open')) {
       // A step with an open request is skipped, since the request's card replaces it.
       const cost = item.kind === 'end' ? costs.get(item.turn) : undefined;
-      content = <Item sessionId={sessionId} item={item} cost={cost} />;
+      const props = { sessionId, item: withCurrentOutcome(item), cost };
+      const { at } = start.target;
+      const isHit = at !== undefined && id === start.id;
+      content = isHit ? <FoundItem key={at} {...props} call={start.call} /> : <Item {...props} />;
     }
     return (
       <div
@@ -72,6 +78,40 @@ export function Items({ session, loaded }: { session: Session; loaded: ItemWindo
       </div>
     );
   });
+}
+
+/** No Event says that an answer has stayed unconfirmed, so nothing reloads its item. */
+function withCurrentOutcome(item: ConversationItem): ConversationItem {
+  if (!('request' in item) || item.request?.outcome !== 'sent') return item;
+  return {
+    ...item,
+    request: { ...item.request, outcome: computeOutcome(item.request, now.value) },
+  };
+}
+
+/** The item that a search hit leads to. Unless the item is the hit's call, that opens below it. */
+function FoundItem({ call, ...props }: Parameters<typeof Item>[0] & { call: Call | undefined }) {
+  const { item } = props;
+  if (
+    call === undefined ||
+    (item.kind === 'call' && item.count === 1 && item.call.number === call.number)
+  ) {
+    return (
+      <Hit>
+        <Item {...props} />
+      </Hit>
+    );
+  }
+  return (
+    <>
+      <Item {...props} />
+      <div class="step-content">
+        <Hit>
+          <CallStep call={call} />
+        </Hit>
+      </div>
+    </>
+  );
 }
 
 function useTurnCosts({ sessionId, inputTokens, outputTokens, turn }: Session) {
@@ -106,11 +146,15 @@ function getApproverLabel(item: ConversationItem): string | undefined {
 
 function LongText({ sessionId, item }: ItemProps<Extract<ConversationItem, { chars: number }>>) {
   const [clicks, setClicks] = useState(0);
-  const size = sizeAfter(clicks, FIRST_TEXT);
+  const isWhole = useContext(IsWhole);
+  const size = isWhole ? WHOLE_TEXT : sizeAfter(clicks, FIRST_TEXT);
   const isTruncated = item.chars > FIRST_CHARS;
   const chars = Math.min(size.chars, WHOLE_TEXT_CHARS);
   const input = { sessionId, item: item.id, count: 1, chars };
-  const expansion = useLoad(CONVERSATION, isTruncated && clicks > 0 ? input : undefined);
+  const expansion = useLoad(
+    CONVERSATION,
+    isTruncated && size.chars > FIRST_CHARS ? input : undefined,
+  );
 
   const expandedItem = expansion.data?.items.find(({ id }) => id === item.id);
   const text = expandedItem !== undefined && 'text' in expandedItem ? expandedItem.text : item.text;
@@ -118,7 +162,7 @@ function LongText({ sessionId, item }: ItemProps<Extract<ConversationItem, { cha
   const visibleText = truncate(text, size);
   return (
     <>
-      <Markdown text={visibleText} />
+      <ItemText item={item} text={visibleText} />
       <ShowMore
         rest={text.slice(visibleText.length)}
         missing={Math.max(0, item.chars - text.length)}
@@ -137,7 +181,7 @@ interface DisclosureProps {
 }
 
 function Disclosure({ line, teaser, children }: DisclosureProps) {
-  const [isOpen, setOpen] = useState(false);
+  const [isOpen, setOpen] = useState(useContext(IsWhole));
   return (
     <>
       <button class="step" data-row aria-expanded={isOpen} onClick={() => setOpen(!isOpen)}>
@@ -162,8 +206,18 @@ function Step({ sessionId, item }: ItemProps<StepItem>) {
       )}
       {item.kind === 'call' && item.count === 1 && <CallDetails call={item.call} />}
       {'count' in item && (item.kind !== 'call' || item.count > 1) && (
-        <Calls sessionId={sessionId} item={item} />
+        <IsWhole value={false}>
+          <Calls sessionId={sessionId} item={item} />
+        </IsWhole>
       )}
+    </Disclosure>
+  );
+}
+
+function CallStep({ call }: { call: Call }) {
+  return (
+    <Disclosure line={<CallLine call={call} />} teaser={<StepError call={call} />}>
+      <CallDetails call={call} />
     </Disclosure>
   );
 }
@@ -188,13 +242,7 @@ function Calls({ sessionId, item, from = 0 }: ItemProps & { from?: number }) {
             showsAll(total) ? (
               <CallDetails key={call.number} call={call} />
             ) : (
-              <Disclosure
-                key={call.number}
-                line={<CallLine call={call} />}
-                teaser={<StepError call={call} />}
-              >
-                <CallDetails call={call} />
-              </Disclosure>
+              <CallStep key={call.number} call={call} />
             ),
           )}
           {showsMore && <Calls sessionId={sessionId} item={item} from={next} />}

@@ -1,5 +1,5 @@
 // Loads a sliding window of a conversation, since a session can have thousands of items.
-import type { Conversation, ConversationItem } from '@aepkit/model/api';
+import type { Call, Conversation, ConversationItem } from '@aepkit/model/api';
 import { type Input, MAX_PAGE_ROWS } from '@aepkit/model/api/client';
 import { type Dispatch, type StateUpdater, useLayoutEffect, useMemo, useState } from 'preact/hooks';
 
@@ -25,8 +25,14 @@ const LEAD_ITEMS = 10;
 export type ScrollTarget = Pick<Input<typeof CONVERSATION>, 'turn' | 'call' | 'at'>;
 
 export interface ItemWindow extends Conversation {
-  /** Where the window was opened, and the id of the item there, which is undefined for the end. */
-  readonly start: { readonly target: ScrollTarget; readonly id: string | undefined };
+  /** Where the window was opened. */
+  readonly start: {
+    readonly target: ScrollTarget;
+    /** The id of the item there, which is undefined for the end. */
+    readonly id: string | undefined;
+    /** The call that a search hit is in. */
+    readonly call: Call | undefined;
+  };
 }
 
 /** What to load next. */
@@ -105,7 +111,7 @@ async function loadStep(
   if (current === undefined) {
     const page = await fetchItems({ ...target, lead: LEAD_ITEMS, count: FIRST_ITEMS });
     const targetItem = page.target === undefined ? undefined : page.items[page.target - page.from];
-    return { ...page, start: { target, id: targetItem?.id } };
+    return { ...page, start: { target, id: targetItem?.id, call: page.targetCall } };
   }
 
   const { from, items, start } = current;
