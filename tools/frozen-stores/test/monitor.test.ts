@@ -3,11 +3,13 @@ import { appendFile, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 
+import { type HistoryReader, openHistory } from '@aepkit/history';
+import { openMemoryHistory } from '@aepkit/history/memory';
 import { createClient } from '@aepkit/model/api/client';
 import { signInWith } from '@aepkit/testkit/browser-keys';
 import { startPushService } from '@aepkit/testkit/phone';
 import { needs } from '@aepkit/testkit/system';
-import { expect, it } from 'vitest';
+import { expect, it, onTestFinished } from 'vitest';
 
 import { toLine } from '../src/events.ts';
 import { createHome, findSession } from '../src/home.ts';
@@ -68,6 +70,28 @@ it.each(findFrozen('monitor'))('shows all that a monitor of %s had', async (_, f
   // State that can't be read would leave a notice.
   expect(await api.call('GET /api/notices')).toEqual({ notices: [] });
 });
+
+it.each(findFrozen('monitor'))(
+  'finds in the history of %s what a new one finds',
+  async (_, folder) => {
+    needs('POSIX paths');
+    const [home] = await thawHome<FrozenMonitor>(folder);
+    const upgraded = await openHistory({ path: home.file(HISTORY) });
+    onTestFinished(() => upgraded.close());
+    await upgraded.caughtUp();
+    const events = await Array.fromAsync(upgraded.events({}));
+    const fresh = openMemoryHistory();
+    await fresh.append(events);
+
+    const find = async (history: HistoryReader, text: string) =>
+      (await history.search({ text })).hits.map(({ stored, found }) => [stored.event.id, found]);
+    const data = JSON.stringify(events.map(({ event }) => event.data));
+    for (const word of new Set(data.match(/\p{L}{3,}/gu))) {
+      expect(await find(upgraded, word), word).toEqual(await find(fresh, word));
+    }
+    expect(await find(upgraded, 'marmalade')).not.toEqual([]);
+  },
+);
 
 it('has a frozen history of the version that it writes', async () => {
   await using home = await createHome();
