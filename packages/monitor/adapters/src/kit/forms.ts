@@ -68,24 +68,32 @@ export function questionAnswers(
 }
 
 /**
- * Claude Code joins multiple selections with commas. If any part isn't a label, the whole answer is
- * free text.
+ * Claude Code joins multiple selections with commas, which a label can also contain. Whatever
+ * follows the labels is free text.
  */
 function toFieldValue(question: JsonObject, answer: string): JsonValue {
-  const labels = optionsOf(question).map((option) => own(option, 'label'));
-  const isMulti = own(question, 'multiSelect') === true;
-  const parts = isMulti && !labels.includes(answer) ? answer.split(', ') : [answer];
-  const indexes = parts.map((label) => labels.indexOf(label));
+  const labels = optionsOf(question).map((option, index) =>
+    labelOr(own(option, 'label'), toId(index)),
+  );
+  if (own(question, 'multiSelect') !== true) return toValue(labels, answer);
 
-  if (indexes.includes(-1)) {
-    // An answer equal to a choice's id selects that choice (AEP-0006), so free text such as `2`
-    // gets a trailing space.
-    const looksLikeId = labels.some((_, position) => toId(position) === answer);
-    const freeText = looksLikeId ? `${answer} ` : answer;
-    return isMulti ? [freeText] : freeText;
+  const values: string[] = [];
+  let rest = `${answer}, `;
+  while (rest !== '' && values.length <= MAX_FORM_ITEMS) {
+    const [longest = rest.slice(0, -2)] = labels
+      .filter((label, index) => !values.includes(toId(index)) && rest.startsWith(`${label}, `))
+      .sort((a, b) => b.length - a.length);
+    values.push(toValue(labels, longest));
+    rest = rest.slice(longest.length + 2);
   }
-  const ids = indexes.slice(0, MAX_FORM_ITEMS).map(toId);
-  return isMulti ? ids : (ids[0] ?? answer);
+  return values;
+}
+
+function toValue(labels: readonly string[], text: string): string {
+  if (labels.includes(text)) return toId(labels.indexOf(text));
+  // An answer equal to a choice's id selects that choice (AEP-0006), so free text such as `2` gets
+  // a trailing space.
+  return labels.some((_, index) => toId(index) === text) ? `${text} ` : text;
 }
 
 /**
@@ -99,8 +107,9 @@ export function answersByQuestion(input: JsonObject | undefined, values: JsonObj
       .flat()
       .filter((answer) => typeof answer === 'string');
     if (selections.length === 0) continue;
-    const labels = selections.map((answer) => findLabel(question, answer) ?? answer);
-    answers.set(ownString(question, 'question') ?? '', labels.join(', '));
+    const labels = selections.flatMap((answer) => findLabel(question, answer) ?? []);
+    const texts = selections.filter((answer) => findLabel(question, answer) === undefined);
+    answers.set(ownString(question, 'question') ?? '', [...labels, ...texts].join(', '));
   }
   return Object.fromEntries(answers);
 }

@@ -1,6 +1,6 @@
 // A remote answer only counts once the agent acts on it. Until then, the session has just the
 // command's ack, which means "going to try" (AEP-0004 §1).
-import type { AepEvent, Capture, JsonObject } from '@aepkit/envelope';
+import type { AepEvent, Capture, JsonObject, JsonValue } from '@aepkit/envelope';
 import { canonicalJson } from '@aepkit/envelope/internal';
 import { isAllowing } from '@aepkit/model/preview';
 import { defined, own, ownString } from '@aepkit/utils';
@@ -54,5 +54,11 @@ export function isSameAnswer(sent: SentAnswer, applied: JsonObject): boolean {
   if (applied.option !== undefined) return applied.option === sent.option;
   const values = own(sent.whole?.data.answer, 'values');
   if (values === undefined || applied.values === undefined) return true;
-  return canonicalJson(values) === canonicalJson(applied.values);
+  return toComparable(values) === toComparable(applied.values);
+}
+
+/** The order of a field's selections doesn't matter. */
+function toComparable(values: JsonValue): string {
+  const fields = Object.entries(values ?? {}).map(([id, value]) => [id, [value].flat().sort()]);
+  return canonicalJson(Object.fromEntries(fields) as JsonObject);
 }

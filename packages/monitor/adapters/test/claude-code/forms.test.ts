@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 
-import { data, feeder, types } from './support.js';
+import { answersByQuestion } from '../../src/kit/index.js';
+import { data, feeder, testAdapter, types } from './support.js';
 
 const questions = [
   {
@@ -91,6 +92,31 @@ describe('AskUserQuestion', () => {
       );
     },
   );
+});
+
+describe.each(['metadata', 'redacted'] as const)('an answer from aepkit, at %s', (ceiling) => {
+  const options = [{ label: 'Auth' }, { label: 'Logs' }, { label: 'Logs, rotated' }];
+  const input = { questions: [{ question: 'Which?', multiSelect: true, options }] };
+  const asked = { ...call, tool_input: input };
+
+  it.each([
+    [['1', 'Backups'], undefined, 'control'],
+    [['Backups, daily', '2'], undefined, 'control'],
+    [['3', '1'], undefined, 'control'],
+    [['1', '2'], 'Logs, Auth', 'control'],
+    [['1', '2'], 'Logs', 'oob'],
+    [['1', 'Backups'], 'Logs', 'oob'],
+  ])('%j, with %j reported instead, came via %s', (chosen, reported, via) => {
+    const adapter = testAdapter({ ceiling });
+    const hook = feeder(adapter);
+    hook('PreToolUse', asked);
+    const request = hook('PermissionRequest', asked)[0]!.id;
+    const values = { 1: chosen };
+    adapter.acceptAnswer('s1', { request, command: 'c', answer: { values }, by: 'desk' });
+    const answers =
+      reported === undefined ? answersByQuestion(input, values) : { 'Which?': reported };
+    expect(data(hook('PostToolUse', { ...asked, tool_response: { answers } })[0]).via).toBe(via);
+  });
 });
 
 const schema = {
