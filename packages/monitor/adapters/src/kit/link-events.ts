@@ -158,9 +158,15 @@ export class Linker {
         cause: this.#session.findCause(event),
       });
     } else {
-      if (type === 'tool.requested' && event.data?.subagent === undefined) this.#withdrawEnd();
+      if (this.#continuesAfterStop(event)) this.#withdrawEnd();
       this.#writer.emit(event, { run: this.#writer.findRun(event) });
     }
+  }
+
+  /** A call that only the transcript reports can arrive after a `Stop` that it preceded. */
+  #continuesAfterStop({ type, data }: RecordedEvent): boolean {
+    const isLate = this.#record.time < (this.#session.proposedEnd?.time ?? 0);
+    return type === 'tool.requested' && data?.subagent === undefined && !isLate;
   }
 
   /** A manual compaction is a run of its own. */
@@ -374,6 +380,7 @@ export class Linker {
     const { id, subject = '' } = request.memory;
     const { callId, isHeldBack } = this.#session.getRequestFacts(request);
     if (commands === undefined || callId === undefined || isHeldBack) return false;
+    if (this.#session.isStopped(request.memory.run)) return false;
     if (!watchedTools.includes(subject) || this.#session.sentAnswers.has(id)) return false;
     return commands.every(({ value }) => value !== callId);
   }
@@ -428,7 +435,9 @@ export class Linker {
     const option = ownString(own(event.data, 'answer'), 'option');
     const [request] = this.requests.findForCall(event, call);
     if (option === 'deny') {
-      this.#deny(event, call, request);
+      if (this.#isOurStop(event, call?.run ?? request?.memory.run)) {
+        this.#closeAsNotRun(call, request);
+      } else this.#deny(event, call, request);
       return;
     }
     if (request !== undefined) {
@@ -438,6 +447,17 @@ export class Linker {
     // Without a request or a digest, only the tool name matched, so it could be another call.
     const isCertain = request !== undefined || call.digest !== undefined;
     this.#isNextCallRepeated = call.callId === undefined && isCertain;
+  }
+
+  /** Agents report the Esc with which we stop a turn as "No". It never comes with a reason. */
+  #isOurStop({ data }: RecordedEvent, run: string | undefined): boolean {
+    const isBare = data?.by !== BY_RULE && own(data?.answer, 'text') === undefined;
+    return isBare && this.#session.isStopped(run);
+  }
+
+  #closeAsNotRun(call: OpenCall | undefined, request: OpenRequest | undefined): void {
+    if (request !== undefined) this.requests.closeAsNotRun(request);
+    if (call !== undefined) this.#abandon(call);
   }
 
   /** A hook and the transcript can both report a denial, and its reason can come later. */

@@ -92,6 +92,13 @@ export class Sessions<State> {
     return this.#requests.get(id ?? '');
   }
 
+  /** Returns the open permission prompts of a session and its subagents. */
+  listPermissions(root: string): (Request & { readonly session: string })[] {
+    return [...this.#requests.values()].filter(
+      ({ kind, session }) => kind === 'permission' && this.find(session)?.root === root,
+    );
+  }
+
   /** Reports the answer that OpenCode applied, whether from its terminal or from aepkit. */
   settle(id: string | undefined, answer: { readonly allowed: boolean }): void {
     const request = this.findRequest(id);

@@ -8,9 +8,11 @@ import {
   compactionEvent,
   defineAdapter,
   type Observation,
+  permissionAnswer,
   permissionRequest,
   type PlaceOptions,
   type ReadOptions,
+  STEERING,
   stopEvent,
   unannouncedPromptEvent,
   UNKNOWN,
@@ -24,6 +26,7 @@ const definition = defineAdapter({
     Stop: (call) => ({ ...stopEvent(call), hasBackgroundWork: call.flag('background') }),
     PermissionRequest: (call) => permissionRequest(commonTool(call)),
     PreCompact: compactionEvent,
+    Refused: (call) => permissionAnswer(commonTool(call), 'deny', { reason: call.text('reason') }),
   },
   unannouncedRuns: true,
   watchedTools: ['Bash'],
@@ -60,6 +63,10 @@ function startTurn(options: Partial<AdapterOptions> = {}) {
     look(second: number, state: Observation['state'], since: number, more: object = {}) {
       now = START + second * 1000;
       return store(adapter.reconcile('s', { state, since: START + since * 1000, ...more }));
+    },
+    steer(phase: string) {
+      const draft = { type: 'progress.status', subject: STEERING, data: { phase } };
+      store([adapter.createEvent('s', draft)]);
     },
     async restart() {
       adapter = create();
@@ -347,3 +354,21 @@ it.each([
     expect(answered?.data?.answer).toEqual(answer);
   },
 );
+
+it.each([
+  ['cancelling', ['Refused'], {}, false],
+  ['cancelling', ['Interrupt'], {}, false],
+  ['cancelling', ['Interrupt', 'Refused'], {}, false],
+  ['cancelling', ['Refused'], { reason: 'Not today' }, true],
+  ['pausing', ['Refused'], {}, true],
+  ['pausing', ['Interrupt'], {}, true],
+])('while a turn is %s, %j with %j is a denial: %s', async (phase, hooks, members, isDenial) => {
+  const session = startAsking();
+  session.commands = [];
+  session.steer(phase);
+  await session.restart();
+  for (const hook of hooks) session.hook(13, hook, { ...CALL, ...members });
+  expect(session.stored.map(({ type }) => type)).toContain('attention.resolved');
+  const ends = session.stored.filter(({ type }) => /answered|tool\.status/.test(type));
+  expect(ends.length > 0).toBe(isDenial);
+});

@@ -33,7 +33,7 @@ async function play(lines: readonly RecordedLine[], directory = FOLDER) {
     app: { version: '2.2.5' },
     location: { directory },
     event: { subscribe },
-    session: { prompt: () => undefined, interrupt: () => undefined },
+    session: { prompt: () => undefined, interrupt: () => replies.push('interrupt') },
     tool: { hook: () => undefined },
     permission: { reply: (input) => replies.push(input) },
   });
@@ -121,6 +121,16 @@ it('the plugin passes a decision on to OpenCode 2, unless the terminal was first
   }
   const { id, sessionID } = until('permission.asked').at(-1)?.payload.data as JsonObject;
   expect(replies).toEqual([{ sessionID, requestID: id, decision: 'reject', message: 'not now' }]);
+});
+
+it.each([
+  ['permission.asked', [{ decision: 'reject' }, 'interrupt']],
+  ['permission.replied', ['interrupt']],
+])('a stop after %s leaves no dialog open in OpenCode 2', async (type, expected) => {
+  const { host, replies } = await play(until(type));
+  const session = until(type).at(-1)?.payload.data as { sessionID: string };
+  await host.message({ type: 'stop', session: session.sessionID });
+  expect(replies).toMatchObject(expected);
 });
 
 it('a question of OpenCode 2 is not offered for an answer', async () => {

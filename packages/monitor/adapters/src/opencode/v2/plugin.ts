@@ -196,9 +196,23 @@ class Project {
   /** Handles a message from the monitor if it's for a session in this folder. */
   handleMessage({ type, session, text }: PluginMessage): unknown {
     if (this.sessions.find(session) === undefined) return undefined;
-    if (type === 'stop') return this.#context.session.interrupt({ sessionID: session });
+    if (type === 'stop') return this.#stop(session);
     if (type !== 'prompt' || typeof text !== 'string') return undefined;
     return this.#context.session.prompt({ sessionID: session, text });
+  }
+
+  /** After an interrupt alone, the terminal keeps showing a permission dialog. */
+  async #stop(sessionID: string): Promise<void> {
+    const { permission, session } = this.#context;
+    const rejections = this.sessions.listPermissions(sessionID).map(async (request) => {
+      await permission.reply({
+        sessionID: request.session,
+        requestID: request.id,
+        decision: 'reject',
+      });
+    });
+    await Promise.allSettled(rejections);
+    await session.interrupt({ sessionID });
   }
 
   #enqueue({ state }: Session<State>, data: unknown): void {
