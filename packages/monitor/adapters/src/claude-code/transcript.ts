@@ -13,7 +13,7 @@ import {
   type TranscriptStep,
   type TranscriptTurn,
 } from '../kit/index.js';
-import { findPromptRefusal, isTitle } from './transcript-line.js';
+import { findPromptRefusal, isTitle, trackUnansweredPrompt } from './transcript-line.js';
 import { TranscriptSession } from './transcript-session.js';
 
 /** Per file, although there's almost always just one. */
@@ -82,6 +82,7 @@ class Reader implements TranscriptReader {
   /** Only set when a hook has just blocked a prompt. The status file covers other turns. */
   turn: TranscriptTurn | undefined;
   move: SessionMove | undefined;
+  unansweredPrompt: string | undefined;
   readonly #sessions = new BoundedMap<TranscriptSession>(MAX_SESSIONS);
 
   read(text: string): readonly TranscriptStep[] | undefined {
@@ -104,6 +105,7 @@ class Reader implements TranscriptReader {
       return [];
     }
     this.#trackRefusal(line, time);
+    this.unansweredPrompt = trackUnansweredPrompt(this.unansweredPrompt, line);
     return this.#getOrCreateSession(id).read(line, time);
   }
 

@@ -20,7 +20,13 @@ export { diffsEvent } from './diffs.js';
 export { isExpendable, mayBeSilent } from './hook-record.js';
 export { isToken } from './hook-call.js';
 export { parseEmbedded, parsePayload } from './parse-payload.js';
-export { addedPromptEvent, noticeEvent, promptEvent, unannouncedPromptEvent } from './prompts.js';
+export {
+  addedPromptEvent,
+  findNotice,
+  noticeEvent,
+  promptEvent,
+  unannouncedPromptEvent,
+} from './prompts.js';
 export type { Cell, Keystroke, Replies, Screen, ShowsSession, TerminalInput } from './replies.js';
 export { isNumbered } from './call-ids.js';
 export type { Startup } from './startup.js';

@@ -95,6 +95,11 @@ export interface TranscriptReader {
    * Whether this file holds a single turn, after which the session returns to the previous file.
    */
   readonly isDetour?: boolean;
+  /**
+   * The latest prompt until the model responds, if the agent puts it back into its input after an
+   * interrupt.
+   */
+  readonly unansweredPrompt?: string | undefined;
   /** Set once the agent has moved the conversation to another session. */
   readonly move?: SessionMove | undefined;
   /** The latest limits and context usage, if recorded. Each update is a new object. */

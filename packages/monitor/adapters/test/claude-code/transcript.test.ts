@@ -1,6 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 
 import type { AepEvent, Capture } from '@aepkit/envelope';
+import { findInput } from '@aepkit/model/activity';
 import { expect, it } from 'vitest';
 
 import { adapter } from '../../src/claude-code/index.js';
@@ -134,6 +135,14 @@ const ANSWER = {
 };
 const SHELL = user('<bash-input>ls</bash-input>');
 
+function readLines(lines: readonly object[]) {
+  const reader = transcript.createReader();
+  const steps = lines
+    .map((line, at) => ({ ...line, sessionId: 's', uuid: `u${at}`, timestamp: new Date(at) }))
+    .flatMap((line) => reader.read(JSON.stringify(line)) ?? []);
+  return { reader, steps };
+}
+
 it.each([
   [
     'a shell command is a turn only if the model answers it',
@@ -150,13 +159,20 @@ it.each([
     [user('A'), queued('B'), user('[Request interrupted by user]'), ANSWER],
     ['A', 'run.cancelled', 'B', 'run.finished'],
   ],
+  [
+    'a notice is known by its origin',
+    [user('It ended.', { origin: { kind: 'task-notification' } }), ANSWER],
+    ['Notice from a background task: It ended.', 'run.finished'],
+  ],
+  [
+    'a person can write the same words',
+    [user('It ended.', { origin: { kind: 'human' } }), ANSWER],
+    ['It ended.', 'run.finished'],
+  ],
 ])('the reader sees that %s', (_name, lines, expected) => {
   const hooks = adapter.create({ host: 'laptop', ceiling: 'full', namedRuns: true });
-  const reader = transcript.createReader();
-  const runs = lines
-    .map((line, at) => ({ ...line, sessionId: 's', uuid: `u${at}`, timestamp: new Date(at) }))
-    .flatMap((line) => reader.read(JSON.stringify(line)) ?? [])
-    .flatMap(({ time, payload, events }) => hooks.handle(payload, { time, events }))
+  const runs = readLines(lines)
+    .steps.flatMap(({ time, payload, events }) => hooks.handle(payload, { time, events }))
     .filter(({ event }) => event.type.startsWith('run.'))
     .map(({ event }) => ownString(event.data, 'prompt') ?? event.type);
   expect(runs).toEqual(expected);
@@ -165,18 +181,52 @@ it.each([
 it('a call with an invalid input fails, in a step that stands for a missed hook call', () => {
   const content = '<tool_use_error>String not found.</tool_use_error>';
   const result = { type: 'tool_result', tool_use_id: 'c', is_error: true, content };
-  const reader = transcript.createReader();
-  const steps = [
+  const { steps } = readLines([
     user('A'),
     { ...ANSWER, message: { content: [{ type: 'tool_use', id: 'c', name: 'Edit' }] } },
     { type: 'user', message: { content: [result] } },
-  ]
-    .map((line, at) => ({ ...line, sessionId: 's', uuid: `u${at}`, timestamp: new Date(at) }))
-    .flatMap((line) => reader.read(JSON.stringify(line)) ?? []);
+  ]);
   expect(transcript.missedHooks).toContain(steps.at(-1)?.payload.hook_event_name);
   expect(steps.at(-1)?.events).toMatchObject([
     { type: 'tool.failed', data: { error: { message: 'String not found.' } } },
   ]);
+});
+
+it.each([
+  ['live', 'c'],
+  ['imported', 'c'],
+  ['imported', 'call_0'],
+])('an invalid edit names its file once, and keeps its turn finished: %s, id %s', (how, id) => {
+  const content = '<tool_use_error>String not found.</tool_use_error>';
+  const input = { file_path: '/srv/cart.ts', old_string: 'a' };
+  const result = { type: 'tool_result', tool_use_id: id, is_error: true, content };
+  const { steps } = readLines([
+    user('A', { promptId: 'p' }),
+    { ...ANSWER, message: { content: [{ type: 'tool_use', id, name: 'Edit', input }] } },
+    { type: 'user', message: { content: [result] } },
+  ]);
+  const hooks = adapter.create({ host: 'laptop', ceiling: 'redacted' });
+  const isLive = how === 'live';
+  if (isLive) {
+    for (const hook_event_name of ['UserPromptSubmit', 'Stop']) {
+      const record = hooks.read({ session_id: 's', prompt_id: 'p', hook_event_name });
+      hooks.place(record, { isObserved: true });
+    }
+  }
+  const events = steps
+    .filter(({ payload }) => !isLive || payload.hook_event_name === 'InvalidCall')
+    .flatMap(({ time, payload, events }) => hooks.handle(payload, { time, events }))
+    .map(({ event }) => event)
+    .filter(({ type }) => /^tool|run\.answer/.test(type));
+  expect(events.map(({ type }) => type)).toEqual(['tool.requested', 'tool.failed']);
+  expect(findInput(events[0]?.data)).toMatchObject({ file_path: '/srv/cart.ts' });
+});
+
+it.each([
+  ['B', [user('A'), ANSWER, user('B'), user('[Request interrupted by user]')]],
+  [undefined, [user('A'), ANSWER]],
+])('the prompt without a response is %j', (prompt, lines) => {
+  expect(readLines(lines).reader.unansweredPrompt).toBe(prompt);
 });
 
 it.each(['api-request-route', 'call-started'])(

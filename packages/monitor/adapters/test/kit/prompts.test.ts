@@ -110,3 +110,13 @@ it.each([
   expect(promptEvent(text).data?.prompt).toBe(prompt);
   expect(addedPromptEvent('demo', text).data?.text).toBe(prompt);
 });
+
+it.each([
+  'Background agent "Audit" was stopped by the user.',
+  '2 background agents were stopped by the user: "Audit", "Review".',
+])('a notice needs no tag, but a person can still ask about it: %s', (notice) => {
+  expect(promptEvent(notice).data?.trigger).toBe('agent');
+  for (const prompt of [`${notice} Why?`, `Explain: ${notice}`]) {
+    expect(promptEvent(prompt).data).toEqual({ trigger: 'user', prompt });
+  }
+});
