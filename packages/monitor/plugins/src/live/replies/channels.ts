@@ -31,6 +31,8 @@ export interface Recipient {
   readonly isWorking: boolean;
   /** Whether its latest turn was cancelled. */
   readonly isInterrupted: boolean;
+  /** Whether the user asked the latest turn to stop. It may have finished anyway. */
+  readonly wasStopped: boolean;
 }
 
 export interface ChannelDeps {
@@ -87,8 +89,11 @@ async function throughTerminal(
   terminal: TerminalInput | undefined,
 ): Promise<Channel | ObstacleCode> {
   if (terminal === undefined) return 'no-way';
-  const send: Channel['send'] = (text) => deps.typist.type(text, terminal);
-  const obstacle = await deps.typist.findObstacle(terminal, recipient);
+  // Someone who pressed Esc in the terminal got the prompt back on purpose, so that's a draft.
+  const { isWorking, wasStopped } = recipient;
+  const restored = wasStopped ? deps.session.tracker?.transcript?.unansweredPrompt : undefined;
+  const send: Channel['send'] = (text) => deps.typist.type(text, terminal, restored);
+  const obstacle = await deps.typist.findObstacle(terminal, { isWorking, restored });
   if (obstacle === 'no-way') return await explainMissingPane(deps.session.running);
   return obstacle ?? { commands: terminal.commands, send };
 }

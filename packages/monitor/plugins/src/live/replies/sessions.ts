@@ -16,8 +16,6 @@ export interface SessionState extends Recipient {
   readonly turn: number;
   /** Oldest first. */
   readonly recentTurns: readonly Pick<Turn, 'number' | 'outcome' | 'prompt'>[];
-  /** Whether the user asked the latest turn to stop. It may have finished anyway. */
-  readonly wasStopped: boolean;
   /** What prevents a reply, regardless of the agent's channels. */
   readonly obstacle: ObstacleCode | undefined;
 }

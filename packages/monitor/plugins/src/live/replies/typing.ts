@@ -3,7 +3,7 @@ import type { TerminalInput } from '@aepkit/adapters/kit';
 import { delay, systemTimers } from '@aepkit/utils';
 
 import type { SessionPane, Snapshot } from '../terminal/pane.js';
-import { isEndOf } from './text.js';
+import { isEndOf, isSameText } from './text.js';
 
 /** Longer text is sent as a single paste, since a tmux command is limited to about 16 KB. */
 const MAX_PIECES = 100;
@@ -21,6 +21,13 @@ interface InputSnapshot {
   readonly text: string;
 }
 
+interface InputState {
+  /** The reply would wait for the turn, so the input doesn't matter yet. */
+  readonly isWorking?: boolean;
+  /** A prompt that our stop may have put back into the input. */
+  readonly restored?: string | undefined;
+}
+
 export class Typist {
   readonly #findPane: () => Promise<SessionPane | undefined>;
   /** A reply that was pasted, but neither submitted nor removed. */
@@ -30,26 +37,22 @@ export class Typist {
     this.#findPane = findPane;
   }
 
-  /**
-   * Returns why a reply can't be typed, if anything. Never rejects.
-   *
-   * @param isWorking the reply would wait for the turn, so the input doesn't matter yet
-   */
-  async findObstacle(input: TerminalInput, { isWorking = false } = {}) {
+  /** Returns why a reply can't be typed, if anything. Never rejects. */
+  async findObstacle(input: TerminalInput, { isWorking = false, restored }: InputState = {}) {
     const pane = await this.#findPane();
     if (pane === undefined) return 'no-way';
     if (isWorking) return undefined;
     const snapshot = await readInput(pane, input);
     if (snapshot === undefined) return 'no-input';
-    return snapshot.text === '' || this.#isLeftover(snapshot) ? undefined : 'draft';
+    return snapshot.text === '' || this.#isLeftover(snapshot, restored) ? undefined : 'draft';
   }
 
   /**
    * Pastes text into the empty input and submits it. Returns false if the agent definitely didn't
    * receive it, and rejects if that's unclear.
    */
-  async type(text: string, input: TerminalInput): Promise<boolean> {
-    const emptyInput = await this.#clear(input);
+  async type(text: string, input: TerminalInput, restored?: string): Promise<boolean> {
+    const emptyInput = await this.#clear(input, restored);
     if (emptyInput === undefined) return false;
     // Without the space, Enter would accept a completion after `@name`, or add a line after `\`.
     const padded = `${text} `;
@@ -91,9 +94,9 @@ export class Typist {
   }
 
   /** Clears our own leftover text, but never the user's. Returns the input if it's empty. */
-  async #clear(input: TerminalInput): Promise<InputSnapshot | undefined> {
+  async #clear(input: TerminalInput, restored?: string): Promise<InputSnapshot | undefined> {
     let snapshot = await this.#read(input);
-    if (snapshot && this.#isLeftover(snapshot) && (await snapshot.pane.acceptsKeys())) {
+    if (snapshot && this.#isLeftover(snapshot, restored) && (await snapshot.pane.acceptsKeys())) {
       await snapshot.pane.press(input.clearKeys).catch(() => undefined);
       const result = await this.#waitUntilEmpty(input);
       snapshot = result === 'stuck' ? undefined : result;
@@ -125,7 +128,9 @@ export class Typist {
     return pane && (await readInput(pane, input));
   }
 
-  #isLeftover({ text }: InputSnapshot): boolean {
+  #isLeftover({ text }: InputSnapshot, restored: string | undefined): boolean {
+    // All of it has to be visible, or the user may have edited the rest.
+    if (restored !== undefined && text !== '' && isSameText(restored, text)) return true;
     const leftover = this.#leftover;
     if (leftover === undefined) return false;
     return isEndOf(leftover.text, text) || (leftover.isOnePaste && PLACEHOLDER.test(text));

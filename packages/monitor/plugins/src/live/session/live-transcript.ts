@@ -75,6 +75,11 @@ export class LiveTranscript {
     return this.#account;
   }
 
+  /** The prompt that an interrupt puts back into the agent's input. */
+  get unansweredPrompt(): string | undefined {
+    return this.#main?.reader.unansweredPrompt;
+  }
+
   /** The latest turn, if the agent marks turns. */
   get turn(): TranscriptTurn | undefined {
     const turn = this.#main?.reader.turn;

@@ -22,11 +22,18 @@ function createStage(replies: Replies, { isListening = false, name = NAME } = {}
   const session = live.set(name);
   if (isListening) plugins.listening.add(name.session);
   const find = (state: Partial<Recipient> = {}) => {
-    const recipient = { name, replies, isWorking: false, isInterrupted: false, ...state };
+    const recipient = {
+      name,
+      replies,
+      isWorking: false,
+      isInterrupted: false,
+      wasStopped: false,
+      ...state,
+    };
     return findChannel({ session, typist, logger }, recipient);
   };
   const open = async (...all: Parameters<typeof find>) => (await find(...all)) as Channel;
-  return { live, plugins, terminal, typist, messages, find, open };
+  return { live, session, plugins, terminal, typist, messages, find, open };
 }
 
 describe('a plugin', () => {
@@ -89,7 +96,14 @@ it('a terminal is a channel that knows the commands of its agent', async () => {
   const type = vi.spyOn(typist, 'type').mockResolvedValue(true);
   const channel = await open();
   expect([channel.commands, await channel.send('Go')]).toEqual([INPUT.commands, true]);
-  expect(type).toHaveBeenCalledWith('Go', INPUT);
+  expect(type).toHaveBeenCalledWith('Go', INPUT, undefined);
+});
+
+it("a restored prompt only gives way to a reply after aepkit's own stop", async () => {
+  const { session, find } = createStage({ terminal: { ...INPUT, read: () => 'Build' } });
+  Object.assign(session.tracker!, { transcript: { unansweredPrompt: 'Build' } });
+  expect(await find({ isInterrupted: true, wasStopped: true })).toHaveProperty('send');
+  expect(await find({ isInterrupted: true })).toBe('draft');
 });
 
 it.for([

@@ -63,9 +63,10 @@ function createAgent() {
   );
   return {
     agent,
-    findObstacle: (isWorking = false) => typist.findObstacle(INPUT, { isWorking }),
-    async type(text: string) {
-      const result = typist.type(text, INPUT).catch(() => 'unknown');
+    findObstacle: (isWorking = false, restored?: string) =>
+      typist.findObstacle(INPUT, { isWorking, restored }),
+    async type(text: string, restored?: string) {
+      const result = typist.type(text, INPUT, restored).catch(() => 'unknown');
       await clock.advance(60_000);
       return await result;
     },
@@ -186,4 +187,19 @@ it("a draft in the session's other pane is never submitted in place of a reply",
   const other = { screen: 'My draft', terminal: { ...agent.terminal, pane: '%2' } };
   agent.onPaste = () => Object.assign(agent, other);
   expect([await type('Go'), agent.sent]).toEqual([false, ['[Go ]']]);
+});
+
+it.for([
+  ['Delete the orders\n  of last year', true],
+  ['Delete the orders of last year, too', false],
+  ['the orders of last year', false],
+  ['[Pasted text #1]', false],
+] as const)('a reply replaces %j as the prompt that a stop restored: %s', async (row) => {
+  const [screen, isReplaced] = row;
+  const restored = 'Delete the orders of last year';
+  const { agent, type, findObstacle } = createAgent();
+  agent.screen = screen;
+  expect(await findObstacle(false, restored)).toBe(isReplaced ? undefined : 'draft');
+  expect(await type('Go', restored)).toBe(isReplaced);
+  expect(agent.sent).toEqual(isReplaced ? ['C-c', '[Go ]', 'Enter'] : []);
 });
