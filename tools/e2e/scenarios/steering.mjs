@@ -14,7 +14,8 @@ import {
 import * as steps from '../lib/steps.mjs';
 import { until } from '../lib/wait.mjs';
 
-const COMMANDS = '/api/sessions/{sessionId}/commands';
+const SESSION = '/api/sessions/{sessionId}';
+const COMMANDS = `${SESSION}/commands`;
 const PAUSED = { state: 'working', phase: 'paused' };
 const PHASE = `${CONVERSATION} >> role=status`;
 
@@ -180,6 +181,87 @@ export const scenarios = [
       await t.agree('after a stop at the prompt', { ...steps.IDLE, phase: null });
       await t.terminal.waitForNo(t.agent.screen.busy);
       t.expectNow('the calls have run', ['released.txt', 'other.txt'].some(t.exists), false);
+    },
+  },
+  {
+    name: 'stop-with-a-subagent',
+    agents: ['claude'],
+    isTrusted: true,
+    expects: 'A stop holds through the notice about a stopped subagent, which is not a prompt.',
+    async run(t) {
+      t.model.script('Look at all invoices', [run(t, 'sh build.sh'), { text: 'Fine.' }]);
+      const input = { description: 'Audit', prompt: 'Look at all invoices' };
+      await t.say('Start an audit', [
+        { calls: [{ name: 'Agent', input }] },
+        { text: 'The audit has started.' },
+        run(t, 'touch after.txt'),
+        { text: 'I did it myself.' },
+      ]);
+      await t.started('build.sh');
+      await t.terminal.waitFor(/Waiting for 1 background agent/);
+      await t.agree('during the subagent', steps.WORKING);
+      t.expectNow('stop', await send(t, 'stop'), 'accepted');
+      await t.agree('after the stop', { ...steps.IDLE, phase: null });
+
+      // By the end of another turn, anything that the notice set off has happened.
+      await t.say('Count the carts', [{ text: 'There are five.' }]);
+      await t.idle('There are five.');
+      await t.agree('after the next turn', { ...steps.IDLE, title: 'Count the carts' });
+      t.expectNow('a call after the stop', t.exists('after.txt'), false);
+      const [{ sessionId }] = await t.aep.sessions();
+      const { items } = await t.aep.call(`GET ${SESSION}/conversation`, { sessionId });
+      const prompts = items.filter(({ kind }) => kind === 'prompt').map(({ text }) => text);
+      t.expectNow('the prompts', prompts, ['Start an audit', 'Count the carts']);
+    },
+  },
+  {
+    name: 'stop-at-a-card',
+    agents: ['claude', 'codex', 'opencode2'],
+    expects: 'A stop at a permission prompt runs nothing, and is not called a denial.',
+    async run(t) {
+      await steps.startAsking(t);
+      t.expectNow('stop', await send(t, 'stop'), 'accepted');
+      await isStopped(t, 'after the stop', 1);
+      await t.say('Count the carts', [{ text: 'There are five.' }]);
+      await t.idle('There are five.');
+      await t.aep.run('history', 'import', '--from', 'all');
+      const turns = ['cancelled', 'finished'];
+      await t.agree('after the next turn', { turns, answers: [/^(?:dismissed|auto)$/] });
+      const { stdout } = await t.aep.run('show', await t.sessionId(), '--calls');
+      t.expectNow('a denial in aep show', /denied/i.test(stdout), false);
+      t.expectNow('the call that was stopped', t.exists('released.txt'), false);
+    },
+  },
+  {
+    name: 'stop-before-output',
+    agents: ['claude', 'codex', 'opencode2'],
+    settings: { replies: true },
+    expects: 'After an early stop, a reply replaces the restored prompt, unless it was edited.',
+    async run(t) {
+      const stopEarly = async (prompt) => {
+        await steps.startThinking(t, prompt, { text: 'Too late.' });
+        await t.agree('while the model thinks', steps.WORKING);
+        t.expectNow('stop', await send(t, 'stop'), 'accepted');
+        await t.terminal.waitForNo(t.agent.screen.busy);
+        await t.agree('after the stop', { ...steps.IDLE, phase: null });
+      };
+      const reply = async (text) => {
+        const { stdout, stderr } = await t.aep.run('reply', await t.sessionId(), text);
+        return stdout + stderr;
+      };
+      await steps.firstTurn(t);
+      await stopEarly('Delete the orders');
+      t.model.script('Count the carts', [{ text: 'There are five.' }]);
+      t.expectNow('aep reply', await reply('Count the carts'), /^Delivered/);
+      await t.idle('There are five.');
+      await t.agree('after the reply', { ...steps.IDLE, title: 'Count the carts' });
+      if (t.agent.aepName !== 'claude-code') return;
+
+      await stopEarly('Delete the carts');
+      await t.terminal.tmux(['send-keys', '-l', ' of May']);
+      await t.terminal.waitFor(/Delete the carts of May/);
+      t.expectNow('aep reply after an edit', await reply('Go on'), /unsent text/);
+      t.expectNow('the edited prompt', await t.terminal.has(/Delete the carts of May/), true);
     },
   },
   {
