@@ -12,7 +12,6 @@ const INSTANT =
 const USUALLY_QUICK =
   /^(?:tail|[ef]?grep|rg|wc|rm|cp|sed|awk|sort|uniq|cut|tr|tee|jq|xargs|command|type|test|\[\[?|p?kill|exit|wait|nvm use|git (?:checkout|switch))$/;
 const QUICK = new RegExp(`${INSTANT.source}|${USUALLY_QUICK.source}`);
-const SYNTAX = /^(?:for|done|fi|case|esac)$/;
 /** For these, exit code 1 just means "no match" or "they differ". */
 const PREDICATE =
   /^(?:[efz]?grep|rg|ag|ack|pgrep|pkill|pidof|lsof|diff|cmp|test|\[\[?|which|command|type|git (?:grep|diff|check-ignore|merge-base))$/;
@@ -50,9 +49,7 @@ const SYNONYMS: readonly (readonly [spelling: RegExp, usual: string])[] = [
  * runs nothing. If several commands take time, each is named: `npm ci && npm test`.
  */
 export function nameCommand(commands: readonly ShellCommand[]): string | null {
-  const namedCommands = commands
-    .filter(({ words: [program = ''] }) => !SYNTAX.test(program))
-    .map((command) => ({ ...command, name: nameWords(command.words) }));
+  const namedCommands = commands.map((command) => ({ ...command, name: nameWords(command.words) }));
   const mainCommands = namedCommands.filter((command) => !isIncidental(command));
   const slowCommands = mainCommands.filter(({ name }) => !QUICK.test(name));
   const unpiped = slowCommands.filter(({ isPiped }) => !isPiped);

@@ -81,9 +81,7 @@ function analyzeFilters(
   const [firstFilter, ...otherFilters] = filters;
   if (firstFilter === undefined) return { output: 'all', maxLines: 0 };
   const limit = /^(?:head|tail) -(?:n ?)?(\d+)$/.exec(firstFilter.words.join(' '))?.[1] ?? 0;
-  const hasManyRuns = after.some((command) =>
-    tests.includes(command) ? fansOut(command.words) : runs(command, 'done'),
-  );
+  const hasManyRuns = tests.some(({ words, isInLoop }) => isInLoop === true || fansOut(words));
   return {
     output: !hasManyRuns && filters.every((command) => runs(command, 'tail')) ? 'end' : 'some',
     maxLines: otherFilters.length === 0 && firstFilter === after.at(-1) ? Number(limit) : 0,

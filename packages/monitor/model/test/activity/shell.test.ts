@@ -1,0 +1,45 @@
+import { expect, it } from 'vitest';
+
+import { parseShell } from '../../src/activity/shell.js';
+
+/** Returns a line's commands. A `!` marks those that decide its status. */
+const read = (line: string): string[] =>
+  parseShell(line).map(({ words, setsStatus }) => words.join(' ') + (setsStatus ? '!' : ''));
+
+it.each([
+  ['make && ((make) && bash -c "npm test")', ['make!', 'make!', 'npm test!']],
+  ['case $1 in a|b) make;; esac; npm test', ['make', 'npm test!']],
+  ['for each in a b; do make; done', ['make']],
+  ['check() { npm test; }; make', ['make!']],
+  ['[[ -f a && -f b ]] && make', ['[[!', 'make!']],
+  ['files=(a b); echo $((1<<2))\nnpm test', ['echo $((1<<2))', 'npm test!']],
+  ['make || true && npm test', ['make', 'true', 'npm test!']],
+  ['! make', ['make']],
+  ['cd a\r\n& npm test\r\n', ['cd a', 'npm test!']],
+])('the commands of %j are %j', (line, commands) => {
+  expect(read(line)).toEqual(commands);
+});
+
+it('a long here-document with some substitutions is read in full', () => {
+  const script = 'const text = `${first} and more`;\n'.repeat(100) + 'x'.repeat(10_000);
+  expect(read(`cat > a.js <<'EOF'\n${script}\nEOF\nnpm test`)).toEqual(['cat', 'npm test!']);
+});
+
+it.each([
+  ['has a syntax error', 'echo "open'],
+  ['is nested too deeply', `${'( '.repeat(40)}make${' )'.repeat(40)}`],
+  ['has too many commands', `${'make && '.repeat(200)}make`],
+  ['is too long', `echo ${'a'.repeat(200_000)}`],
+  ['would be slow to parse', `echo ${'$(a) '.repeat(1000)}`],
+])('no command decides the status of a line that %s', (_, rest) => {
+  const commands = read(`npm test && ${rest}`);
+  expect(commands[0]).toBe('npm test');
+  expect(commands.length).toBeLessThanOrEqual(200);
+});
+
+it.each(['$(', '<(', '${a:-', '$[', '<<a ', '(', 'f() ', 'coproc '])(
+  'a line that repeats %j neither hangs nor throws',
+  (unit) => {
+    expect(read(unit.repeat(100_000)).length).toBeLessThanOrEqual(200);
+  },
+);
