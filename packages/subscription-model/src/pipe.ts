@@ -8,8 +8,6 @@ import type { TextDuplex } from './duplex.js';
 import { DEFAULT_MAX_DELIVERY_BYTES } from './message.js';
 import type { Incoming } from './peer.js';
 
-const LF = 0x0a;
-
 export interface PipeOptions {
   /**
    * Maximum size of a line in bytes. A longer one is skipped.
@@ -67,13 +65,10 @@ async function* readLines(input: Readable, maxBytes: number): AsyncGenerator<Inc
   const buffer = new LineBuffer(maxBytes);
   try {
     for await (const chunk of input as AsyncIterable<Uint8Array>) {
-      let start = 0;
-      for (let end = chunk.indexOf(LF); end >= 0; end = chunk.indexOf(LF, start)) {
-        const line = decodeLine(buffer.finish(chunk.subarray(start, end)), maxBytes);
-        start = end + 1;
+      for (const bytes of buffer.split(chunk)) {
+        const line = decodeLine(bytes, maxBytes);
         if (line !== '') yield line;
       }
-      buffer.append(chunk.subarray(start));
     }
   } catch {
     // The error listener has already closed the transport.

@@ -1,3 +1,5 @@
+const LF = 0x0a;
+
 /** A complete line and its size in bytes. `bytes` may be truncated if `size` exceeds the limit. */
 export interface BufferedLine {
   readonly bytes: Uint8Array;
@@ -29,6 +31,18 @@ export class LineBuffer {
       this.#bytes = grown;
     }
     this.#bytes.set(part.subarray(0, this.#bytes.length - start), start);
+  }
+
+  /** Returns the lines that a chunk completes, as {@link finish} does, and keeps the rest. */
+  split(chunk: Uint8Array): BufferedLine[] {
+    const lines: BufferedLine[] = [];
+    let start = 0;
+    for (let end = chunk.indexOf(LF); end >= 0; end = chunk.indexOf(LF, start)) {
+      lines.push(this.finish(chunk.subarray(start, end)));
+      start = end + 1;
+    }
+    this.append(chunk.subarray(start));
+    return lines;
   }
 
   /**

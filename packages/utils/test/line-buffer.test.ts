@@ -16,3 +16,14 @@ it('LineBuffer only counts bytes above its limit, and then reads the next line',
   buffer.append(Uint8Array.of(5, 6));
   expect(buffer.finish(Uint8Array.of(7))).toEqual({ bytes: Uint8Array.of(5, 6, 7), size: 3 });
 });
+
+it('LineBuffer splits chunks at line feeds, and keeps an unfinished line for the next', () => {
+  const buffer = new LineBuffer(3);
+  const split = (text: string) =>
+    buffer.split(Buffer.from(text)).map(({ bytes, size }) => [String.fromCharCode(...bytes), size]);
+  expect(split('a\n\nbc')).toEqual([
+    ['a', 1],
+    ['', 0],
+  ]);
+  expect(split('de\nf')).toEqual([['bcd', 4]]);
+});

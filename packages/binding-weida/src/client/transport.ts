@@ -15,7 +15,6 @@ import {
 
 import { dial, readReply, type Target, toFatalError } from './dial.js';
 
-const LF = 0x0a;
 const MAX_REASON_LENGTH = 100;
 /** The largest `/stream` request that aepkit endpoints accept. */
 const MAX_REQUEST_BYTES = 1_048_576;
@@ -79,15 +78,7 @@ async function* readLines(
 ): AsyncGenerator<StreamMessage[]> {
   const buffer = new LineBuffer(maxBytes);
   for await (const chunk of chunks) {
-    const messages: StreamMessage[] = [];
-    let start = 0;
-    for (let end = chunk.indexOf(LF); end >= 0; end = chunk.indexOf(LF, start)) {
-      const message = readLine(buffer.finish(chunk.subarray(start, end)), maxBytes);
-      if (message !== undefined) messages.push(message);
-      start = end + 1;
-    }
-    buffer.append(chunk.subarray(start));
-    yield messages;
+    yield buffer.split(chunk).flatMap((line) => readLine(line, maxBytes) ?? []);
   }
 }
 

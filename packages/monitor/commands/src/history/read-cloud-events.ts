@@ -11,8 +11,6 @@ import { type BufferedLine, errorMessage, LineBuffer } from '@aepkit/utils';
 
 import type { MonitorContext } from '../context.js';
 
-const LF = 0x0a;
-
 interface CloudEventOptions {
   readonly signal: AbortSignal;
   /** Called for each CloudEvent that carries no Event. */
@@ -51,12 +49,8 @@ async function* readValues(
     for await (const chunk of input as AsyncIterable<Buffer>) {
       prefix += chunk.toString('latin1', 0, '\xEF\xBB\xBF[\r\n'.length - prefix.length);
       const isIndented = /^(?:\xEF\xBB\xBF)?[[{]\r?\n/.test(prefix);
-      let start = 0;
-      for (let end = chunk.indexOf(LF); !isIndented && end >= 0; end = chunk.indexOf(LF, start)) {
-        yield lineBuffer.finish(chunk.subarray(start, end));
-        start = end + 1;
-      }
-      lineBuffer.append(chunk.subarray(start));
+      if (isIndented) lineBuffer.append(chunk);
+      else yield* lineBuffer.split(chunk);
     }
   } catch (error) {
     if (signal.aborted) return;
