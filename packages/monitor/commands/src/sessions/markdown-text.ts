@@ -8,6 +8,7 @@ import {
   type Token,
   type Tokens,
 } from '@aepkit/model/preview/markdown';
+import wrapAnsi from 'wrap-ansi';
 
 /** Deep lists and narrow terminals still get this many columns for their text. */
 const MIN_COLUMNS = 20;
@@ -120,18 +121,5 @@ function emphasize(text: string, style: (text: string) => string, open: string, 
 
 /** Wraps at spaces, never splitting a long word such as a URL. */
 function wrap(text: string, width: number): string[] {
-  return text.split('\n').flatMap((paragraph) => {
-    const [first = '', ...words] = paragraph.split(' ');
-    const lines: string[] = [];
-    let line = first;
-    let lineWidth = stringWidth(first);
-    for (const word of words) {
-      const columns = stringWidth(word);
-      const fits = lineWidth + 1 + columns <= width;
-      if (!fits) lines.push(line);
-      line = fits ? `${line} ${word}` : word;
-      lineWidth = fits ? lineWidth + 1 + columns : columns;
-    }
-    return [...lines, line];
-  });
+  return wrapAnsi(text, width).split('\n');
 }

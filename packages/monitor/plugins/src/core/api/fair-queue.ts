@@ -4,6 +4,7 @@ import { setImmediate, setTimeout } from 'node:timers/promises';
 
 import { OWNER, type Principal, senderOf } from '@aepkit/access';
 import { RouteError } from '@aepkit/utils/http';
+import pLimit, { type LimitFunction } from 'p-limit';
 
 /** Concurrent tasks per caller. With two, a single slow task doesn't block the rest. */
 const MAX_RUNNING = 2;
@@ -14,9 +15,7 @@ const PAUSE_THRESHOLD_MS = 10;
 const MAX_PAUSE_MS = 200;
 
 interface CallerTasks {
-  running: number;
-  /** Each function starts a task. */
-  readonly queue: (() => void)[];
+  readonly limit: LimitFunction;
   /** When the current pause ends, on the `performance.now()` clock. */
   notBefore: number;
 }
@@ -45,44 +44,37 @@ export class FairQueue {
     const sender = senderOf(caller);
     if (sender === OWNER) return await task();
 
-    const tasks = this.#callers.get(sender) ?? { running: 0, queue: [], notBefore: 0 };
+    const tasks = this.#callers.get(sender) ?? { limit: pLimit(MAX_RUNNING), notBefore: 0 };
     this.#callers.set(sender, tasks);
-    await acquireSlot(tasks);
-
-    const baseline = performance.eventLoopUtilization();
-    try {
-      return await task();
-    } finally {
-      const busyMs = performance.eventLoopUtilization(baseline).active;
-      if (busyMs >= PAUSE_THRESHOLD_MS) {
-        tasks.notBefore = performance.now() + Math.min(busyMs, MAX_PAUSE_MS);
-      }
-      releaseSlot(tasks);
-      if (tasks.running === 0) this.#callers.delete(sender);
+    if (tasks.limit.pendingCount >= MAX_QUEUED) {
+      const detail = 'too many requests from this caller are queued. Send fewer at a time';
+      throw new RouteError(429, 'rate-limited', detail, { headers: { 'retry-after': '1' } });
     }
+    return await tasks.limit(async () => {
+      try {
+        return await runAfterPause(tasks, task);
+      } finally {
+        if (tasks.limit.activeCount + tasks.limit.pendingCount === 1) this.#callers.delete(sender);
+      }
+    });
   }
 }
 
-async function acquireSlot(tasks: CallerTasks): Promise<void> {
-  if (tasks.running < MAX_RUNNING) {
-    tasks.running += 1;
-  } else if (tasks.queue.length < MAX_QUEUED) {
-    await new Promise<void>((start) => tasks.queue.push(start));
-  } else {
-    const detail = 'too many requests from this caller are queued. Send fewer at a time';
-    throw new RouteError(429, 'rate-limited', detail, { headers: { 'retry-after': '1' } });
-  }
-
+async function runAfterPause<T>(tasks: CallerTasks, task: () => Promise<T>): Promise<T> {
   // Yield first, or a synchronous task would finish before the next request is even read.
   await setImmediate();
   // The caller's other running task may extend the pause.
   while (tasks.notBefore > performance.now()) {
     await setTimeout(Math.max(0, tasks.notBefore - performance.now()));
   }
-}
 
-function releaseSlot(tasks: CallerTasks): void {
-  const start = tasks.queue.shift();
-  if (start === undefined) tasks.running -= 1;
-  else start();
+  const baseline = performance.eventLoopUtilization();
+  try {
+    return await task();
+  } finally {
+    const busyMs = performance.eventLoopUtilization(baseline).active;
+    if (busyMs >= PAUSE_THRESHOLD_MS) {
+      tasks.notBefore = performance.now() + Math.min(busyMs, MAX_PAUSE_MS);
+    }
+  }
 }
