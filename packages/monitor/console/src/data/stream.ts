@@ -1,7 +1,9 @@
 // Reads the monitor's change stream. Browsers only allow six connections per origin, so one
 // leader tab reads it and broadcasts to the others.
+import { sseReader } from '@aepkit/binding-sse/internal/client';
 import type { Changes } from '@aepkit/model/api';
 import { delay, systemTimers } from '@aepkit/utils';
+import { backoffMs } from '@aepkit/utils/http';
 
 import {
   appliedRevision,
@@ -14,8 +16,8 @@ import {
 import { preferences } from './preferences.js';
 import { api, getSource } from './source.js';
 
-const MIN_RETRY_MS = 500;
-const MAX_RETRY_MS = 10_000;
+const BACKOFF = { minMs: 500, maxMs: 10_000 };
+const MAX_MESSAGE_BYTES = 64 * 1024 ** 2;
 /** A hidden tab disconnects after this long, unless notifications are on. */
 const HIDDEN_TIMEOUT_MS = 60_000;
 /** The stream's idle timeout. The monitor sends a heartbeat every 15 seconds. */
@@ -105,21 +107,19 @@ async function readForAllTabs(
       // `failures` is only 0 on the first attempt, since every disconnect increments it.
       await (failures === 0 ? firstLoad : loadAll());
       if (failures > 0) tabs.postMessage({ reload: true });
-      for await (const block of streamBlocks(stop)) {
+      for await (const messages of streamMessages(stop)) {
         // Repeat the status for tabs that were opened later. If such a tab's first load failed,
         // `tick` won't retry until it gets this message.
         await broadcast({ connection: { live: true, since: Date.now() } });
         failures = 0;
-        // A dot in the pattern would stop at U+2028, which JSON does not escape.
-        const data = /\ndata: ([^\n]*)/.exec(block)?.[1];
-        if (data !== undefined) await broadcast({ update: JSON.parse(data) as Changes });
+        for (const data of messages) await broadcast({ update: JSON.parse(data) as Changes });
       }
     } catch {
       // Every failure is handled the same way: report it below, back off and reconnect.
     }
     if (isStopped()) return;
 
-    const retryMs = Math.min(MAX_RETRY_MS, MIN_RETRY_MS * 2 ** failures);
+    const retryMs = backoffMs(failures, BACKOFF);
     const since = connection.value.live ? Date.now() : connection.value.since;
     await broadcast({ connection: { live: false, since, hasFailed: true } });
     backoff = new AbortController();
@@ -127,11 +127,8 @@ async function readForAllTabs(
   }
 }
 
-/**
- * Yields each Server-Sent Events block, which is either an update or a heartbeat. The first
- * heartbeat arrives immediately.
- */
-async function* streamBlocks(stop: AbortSignal): AsyncGenerator<string, void> {
+/** Yields the updates in each chunk, or none for a heartbeat. The first one arrives immediately. */
+async function* streamMessages(stop: AbortSignal): AsyncGenerator<string[], void> {
   const timeout = new AbortController();
   const withTimeout = <T>(promise: Promise<T>): Promise<T> => {
     const timer = setTimeout(() => timeout.abort(), IDLE_TIMEOUT_MS);
@@ -141,15 +138,18 @@ async function* streamBlocks(stop: AbortSignal): AsyncGenerator<string, void> {
   const opening = api.send('GET /api/changes', { after: appliedRevision }, { signal });
   const response = await withTimeout(opening);
 
-  const reader = response.body?.pipeThrough(new TextDecoderStream()).getReader();
-  let buffer = '';
+  const reader = response.body?.getReader();
+  const messages: string[] = [];
+  const parse = sseReader(MAX_MESSAGE_BYTES, {
+    onMessage: (data) => messages.push(data),
+    onDamage: () => timeout.abort(),
+  });
   try {
     while (reader !== undefined) {
       const { done, value } = await withTimeout(reader.read());
       if (done) return;
-      const blocks = (buffer + value).split('\n\n');
-      buffer = blocks.pop() ?? '';
-      yield* blocks;
+      parse(value);
+      yield messages.splice(0);
     }
   } finally {
     // Close the connection even if the consumer throws.
