@@ -53,12 +53,17 @@ const run = (line: string, env = {}) =>
   aep.run(line.split(' '), { env, cwd: home.file('shop/src') });
 
 it('aep sessions --project . lists the repository, with a total', async () => {
-  const [heading, row, footer] = lines((await run('sessions --project . --since 2d')).stdout);
+  const [heading, row, footer] = lines((await run('sessions --project .')).stdout);
   expect(heading).toMatch(/^ID +TITLE +BRANCH +AGENT +STATUS +CHANGES +COST +WHEN$/);
   expect(row).toMatch(
     /^3 +Add fixed.* feat\/coupons +Claude Code +Done +1 file +\$1\.50 +\d\d:\d\d$/,
   );
   expect(footer).toBe('1 session in shop · $1.50');
+});
+
+it('a list for a period has no total cost, since its sessions may have begun earlier', async () => {
+  const { stdout } = await run('sessions --project . --since 2d');
+  expect(lines(stdout).at(-1)).toBe('1 session in shop');
 });
 
 it('a list says that it has been cut', async () => {

@@ -31,7 +31,7 @@ const WEEKDAY = new Intl.DateTimeFormat('en', { weekday: 'long' });
 
 type Entry =
   | { kind: 'session'; session: Session }
-  | { kind: 'day'; name: string; count: number; cost?: Cost | undefined }
+  | { kind: 'day'; name: string; count: number }
   | { kind: 'project'; path: string | null; count: number; cost?: Cost | undefined }
   | { kind: 'more'; path: string; count: number };
 
@@ -151,7 +151,7 @@ function groupByDay(rows: readonly Session[], facets: Facets | undefined, today:
       ? Math.max(sessions.length, facet.sessions - facet.pinned)
       : sessions.length;
     const name = day === 'pinned' ? 'Pinned' : formatDayHeading(day, today);
-    return [{ kind: 'day', name, count, cost: facet?.cost }, ...sessions.map(toEntry)];
+    return [{ kind: 'day', name, count }, ...sessions.map(toEntry)];
   });
 }
 
@@ -198,6 +198,7 @@ function Heading({ entry }: { entry: Exclude<Entry, { kind: 'session' }> }) {
     );
   }
   const path = entry.kind === 'project' ? entry.path : null;
+  const cost = entry.kind === 'project' ? entry.cost : undefined;
   const worktrees = path === null ? 0 : (findProject(path)?.worktrees.length ?? 0);
   return (
     <div class="list-heading">
@@ -211,7 +212,7 @@ function Heading({ entry }: { entry: Exclude<Entry, { kind: 'session' }> }) {
         {path !== null && visible(path)}
         {worktrees > 0 && ` · ${formatCount(worktrees, 'worktree')}`}
       </span>
-      <span class="end number dim">{!!entry.cost?.usd && formatCost(entry.cost)}</span>
+      <span class="end number dim">{!!cost?.usd && formatCost(cost)}</span>
     </div>
   );
 }

@@ -132,13 +132,14 @@ const SNAPSHOT = { now: NUMBER, revision: NUMBER, sessions: Type.Array(SESSION) 
 
 const SESSION_LIST = Type.Object({
   ...SNAPSHOT,
-  total: Type.Object({ sessions: NUMBER, projects: NUMBER, cost: COST }),
+  total: Type.Object({ sessions: NUMBER, projects: NUMBER, cost: Type.Optional(COST) }),
   rebuilding: Type.Optional(NUMBER),
   next: Type.Optional(METADATA),
 });
 /**
  * A page of sessions, with the monitor's time and revision. `total` covers all pages, and
- * `rebuilding` counts the sessions that are still missing after an upgrade.
+ * `rebuilding` counts the sessions that are still missing after an upgrade. A filter by period or
+ * branch has no total `cost`, since it can cover part of a session. `GET /api/usage` has that.
  */
 export type SessionList = Data<typeof SESSION_LIST>;
 
@@ -174,10 +175,12 @@ const LIST_CONDITIONS = {
 };
 export type SessionListQuery = ParameterValues<typeof LIST_CONDITIONS>;
 
-const FACET = { sessions: NUMBER, pinned: NUMBER, cost: COST, lastAt: NUMBER };
+const FACET = { sessions: NUMBER, pinned: NUMBER, lastAt: NUMBER };
 const METADATA_FACETS = Type.Array(Type.Object({ ...FACET, value: METADATA }));
 const FACETS = Type.Object({
-  project: Type.Array(Type.Object({ ...FACET, value: Type.String(), name: Type.String() })),
+  project: Type.Array(
+    Type.Object({ ...FACET, value: Type.String(), name: Type.String(), cost: Type.Optional(COST) }),
+  ),
   branch: Type.Array(Type.Object({ ...FACET, value: Type.String() })),
   agent: METADATA_FACETS,
   outcome: METADATA_FACETS,
@@ -185,8 +188,9 @@ const FACETS = Type.Object({
   day: METADATA_FACETS,
 });
 /**
- * The available values for each filter, with their session counts and cost. `day` groups sessions
- * by last activity. Days, projects and branches are sorted by recency, and the rest by frequency.
+ * The available values for each filter, with their session counts. A project has a `cost` whenever
+ * a {@link SessionList} would. `day` groups sessions by last activity. Days, projects and branches
+ * are sorted by recency, and the rest by frequency.
  */
 export type Facets = Data<typeof FACETS>;
 

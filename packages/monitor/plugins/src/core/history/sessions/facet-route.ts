@@ -40,7 +40,6 @@ export function facetRoute(
       value,
       sessions: entries.length,
       pinned: entries.filter(({ pinned }) => pinned).length,
-      cost: totalCost(entries, costs),
       lastAt: entries.reduce((latest, { lastAt }) => Math.max(latest, lastAt), 0),
     });
     const buildFacets = (name: keyof Predicates, values: ValueGetter): Facet[] =>
@@ -50,6 +49,7 @@ export function facetRoute(
     const projects = group('project', ({ project }) => project).map(([path, entries]) => ({
       ...toFacet([path, entries]),
       name: names.get(path) ?? path,
+      cost: totalCost(entries, costs, filter),
     }));
     const days = group('day', ({ lastAt }) => formatDate(lastAt)).map(toFacet);
     const showsContent = mayReadContent(caller);

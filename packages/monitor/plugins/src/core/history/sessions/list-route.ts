@@ -57,7 +57,11 @@ export function listRoute(api: AddRoute, history: CatalogReader, prices: Prices)
       now: Date.now(),
       revision,
       sessions: await loadSessions(history, page, caller),
-      total: { sessions: entries.length, projects: projects.size, cost: totalCost(entries, costs) },
+      total: {
+        sessions: entries.length,
+        projects: projects.size,
+        cost: totalCost(entries, costs, input),
+      },
       rebuilding: await countRebuilding(),
       next: last && formatCursor(sort, [last.key]),
     };

@@ -140,6 +140,16 @@ describe('a history with four sessions', () => {
     });
   });
 
+  it.each([{ since: START }, { until: Date.UTC(3000, 0) }, { branch: ['main'] }])(
+    "whole sessions don't add up to the cost of %j",
+    async (filter) => {
+      const { total } = await history.api.call('GET /api/sessions', filter);
+      const facets = await history.api.call('GET /api/facets', filter);
+      expect(total.sessions).toBeGreaterThan(0);
+      expect(JSON.stringify([total, facets])).not.toContain('"cost"');
+    },
+  );
+
   it('usage counts the same sessions as the list', async () => {
     const filter = { project: ['acme/web'], outcome: ['failed' as const], since: START };
     const usage = await history.api.call('GET /api/usage', { ...filter, by: 'agent' });
@@ -149,12 +159,16 @@ describe('a history with four sessions', () => {
   it('each filter offers the values that the other filters leave', async () => {
     const query = { project: ['acme/web'], zone: 'Pacific/Auckland' };
     expect(await history.api.call('GET /api/facets', query)).toMatchObject({
-      project: [{ name: 'globex/web' }, { name: 'shop' }, { name: 'acme/web', sessions: 2 }],
+      project: [
+        { name: 'globex/web' },
+        { name: 'shop' },
+        { name: 'acme/web', sessions: 2, cost: { usd: 4 } },
+      ],
       branch: [{ value: 'fix/cart' }, { value: 'fix/totals' }, { value: 'main', sessions: 1 }],
       agent: [{ value: 'codex', sessions: 2 }],
       outcome: [{ value: 'failed' }, { value: 'done' }],
       person: [{ value: 'local:agents', sessions: 2 }],
-      day: [{ value: '2026-01-11', sessions: 2, cost: { usd: 4 } }],
+      day: [{ value: '2026-01-11', sessions: 2 }],
     });
   });
 
@@ -162,7 +176,7 @@ describe('a history with four sessions', () => {
     const get = (path: string) => fetch(`${history.monitor.url}/api/${path}`);
     for (const path of ['sessions?limit=1', 'sessions/1', 'facets']) {
       const text = await (await get(path)).text();
-      expect(text).toContain('"cost"');
+      expect(text).toContain('"lastAt"');
       expect(text).not.toMatch(/acme|globex|web"|fix\/|Audit|Retry/);
     }
     const queries = ['project=web', 'branch=main', 'title=cart', 'sort=title', 'perProject=1'];
@@ -250,7 +264,7 @@ it('the list follows new tokens, a new title, and the passing of time', async ()
   const events = session('live', now, [prompt('Fix the cart'), spend(1), spend(2)]);
   await using history = await start(events.slice(0, 2));
   const { api } = history;
-  const readCost = async () => (await api.call('GET /api/sessions')).total.cost.usd;
+  const readCost = async () => (await api.call('GET /api/sessions')).total.cost?.usd;
   expect(await readCost()).toBe(1);
   await history.add(events.slice(2));
   expect(await readCost()).toBe(3);
