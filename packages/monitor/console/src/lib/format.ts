@@ -13,6 +13,7 @@ export {
   formatDuration,
   formatSeconds,
   formatTime,
+  formatUsedTokens,
   formatWhen,
   nameTool,
   startOfDay,

@@ -1,5 +1,7 @@
 // A stacked chart of daily costs. It's a single tab stop: arrow keys select a bar, and Enter opens
 // it.
+import { sumCosts } from '@aepkit/model/activity';
+import type { Cost } from '@aepkit/model/api';
 import { useState } from 'preact/hooks';
 
 import { minute } from '../../data/live.js';
@@ -33,7 +35,7 @@ export interface Series {
 }
 
 interface ChartProps {
-  readonly days: readonly Period[];
+  readonly days: readonly (Period & { readonly cost: Cost })[];
   readonly series: readonly Series[];
   /** The daily average of the previous period. */
   readonly average?: number | undefined;
@@ -44,7 +46,7 @@ function roundUpToWeeks(days: number): number {
   return WEEK_DAYS * Math.ceil(days / WEEK_DAYS);
 }
 
-function toBars(days: readonly Period[], series: readonly Series[]) {
+function toBars(days: ChartProps['days'], series: readonly Series[]) {
   const daysPerBar = days.length <= MAX_BARS ? 1 : roundUpToWeeks(days.length / MAX_BARS);
   return Array.from({ length: Math.ceil(days.length / daysPerBar) }, (_, index) => {
     const sliceBar = <T,>(all: readonly T[]): T[] =>
@@ -53,7 +55,11 @@ function toBars(days: readonly Period[], series: readonly Series[]) {
     const until = sliceBar(days).at(-1)?.until ?? 0;
     const dates = new Set([since, until - 1].map((time) => formatDate(time, minute.value)));
     const values = series.map((each) => sum(sliceBar(each.values)));
-    return { since, until, name: [...dates].join(' – '), values, total: sum(values) };
+    const cost = sumCosts(sliceBar(days).map((day) => day.cost));
+    const total = cost.usd ?? 0;
+    // An idle day costs nothing, but one without prices is unknown.
+    const amount = formatCost(cost.unpricedTokens > 0 ? cost : { ...cost, usd: total });
+    return { since, until, name: [...dates].join(' – '), values, total, amount };
   });
 }
 
@@ -97,7 +103,7 @@ export function Chart({ days, series, average, href }: ChartProps) {
         aria-valuemin={0}
         aria-valuemax={bars.length - 1}
         aria-valuenow={index}
-        aria-valuetext={bar && `${bar.name}: ${formatCost(bar.total)}`}
+        aria-valuetext={bar && `${bar.name}: ${bar.amount}`}
         onKeyDown={onKeyDown}
         onFocus={() => setActiveIndex(index)}
         onBlur={() => setActiveIndex(undefined)}
@@ -137,7 +143,7 @@ export function Chart({ days, series, average, href }: ChartProps) {
         {activeIndex !== undefined && bar && (
           <div class={classes('tooltip', index < bars.length / 2 && 'at-end')}>
             <b class="inline">
-              {bar.name} <span class="end">{formatCost(bar.total)}</span>
+              {bar.name} <span class="end">{bar.amount}</span>
             </b>
             {series.length > 1 && <Breakdown series={series} values={bar.values} />}
           </div>
@@ -149,10 +155,10 @@ export function Chart({ days, series, average, href }: ChartProps) {
       <div class="sr-only">
         <table aria-label={LABEL}>
           <tbody>
-            {bars.map(({ name, total }) => (
+            {bars.map(({ name, amount }) => (
               <tr key={name}>
                 <th scope="row">{name}</th>
-                <td>{formatCost(total)}</td>
+                <td>{amount}</td>
               </tr>
             ))}
           </tbody>

@@ -3,7 +3,7 @@ import type { Cost, CostFinding, Insights } from '@aepkit/model/api';
 import { formatCount } from '@aepkit/utils';
 
 import { findProject } from '../../data/projects.js';
-import { formatCost, visible } from '../../lib/format.js';
+import { formatCost, formatUsedTokens, visible } from '../../lib/format.js';
 import { readChoice, setQuery } from '../../lib/route.js';
 import { classes, sum } from '../../lib/utils.js';
 import { Segmented } from '../../ui/button.js';
@@ -20,6 +20,7 @@ const GROUPINGS = {
 type Grouping = keyof typeof GROUPINGS;
 
 interface Row extends Series {
+  readonly tokens: number;
   readonly cost: Cost;
   readonly previous: Cost | null;
   readonly finding: string;
@@ -46,13 +47,14 @@ export function CostSection({ data }: { data: Insights }) {
       onChoose={(by) => setQuery({ by: by === 'project' ? null : by })}
     />
   );
+  const finding = [<Finding {...data.cost} />, ' ', describeTokens(data.cost)];
   const comparison = [
     { title: 'Previous', kind: 'extra', cell: (row: Row) => formatCost(row.previous) },
     { title: 'Change', cell: (row: Row) => formatChange(percentChange(row.cost, row.previous)) },
   ] as const;
 
   return (
-    <Section title="Cost" finding={<Finding {...data.cost} />} control={control}>
+    <Section title="Cost" finding={finding} control={control}>
       <div class="columns">
         {data.cost.total.usd !== null && (
           <Chart
@@ -82,6 +84,7 @@ export function CostSection({ data }: { data: Insights }) {
                   </span>
                 ),
               },
+              { title: 'Tokens', cell: ({ tokens }) => formatUsedTokens(tokens) },
               { title: 'Cost', cell: ({ cost }) => formatCost(cost) },
               ...(previous === null ? [] : comparison),
             ]}
@@ -122,6 +125,12 @@ function getRowName({ project, branch, model }: CostFinding, grouping: Grouping)
 function formatChange(percent: number | undefined): string {
   if (percent === undefined) return '–';
   return percent < 0 ? `−${-percent}%` : `+${percent}%`;
+}
+
+function describeTokens({ tokens, turnsWithoutTokens }: Insights['cost']): string {
+  const used = tokens === 0 ? '' : `Agents reported ${formatUsedTokens(tokens)} tokens. `;
+  if (turnsWithoutTokens === 0) return used;
+  return `${used}No token counts were reported for ${formatCount(turnsWithoutTokens, 'turn')}.`;
 }
 
 function Finding({ total, previous }: Insights['cost']) {

@@ -86,7 +86,7 @@ export function Insights() {
 function listSections({ failures, cost }: Data) {
   return [
     failures.rows.length > 0 && Failures,
-    (!!cost.total.usd || cost.total.unpricedTokens > 0) && CostSection,
+    (!!cost.total.usd || cost.tokens > 0) && CostSection,
   ].filter((section) => section !== false);
 }
 

@@ -49,6 +49,7 @@ const COST_FINDING = Type.Object({
   ...PROJECT,
   branch: CONTENT,
   model: nullable(METADATA),
+  tokens: NUMBER,
   cost: COST,
   previous: nullable(COST),
   dailyUsd: Type.Array(NUMBER),
@@ -62,7 +63,13 @@ export type CostFinding = Data<typeof COST_FINDING>;
 const COST_TABLE = Type.Object({
   rows: Type.Array(COST_FINDING),
   others: nullable(
-    Type.Object({ ...FINDING, groups: NUMBER, cost: COST, previous: nullable(COST) }),
+    Type.Object({
+      ...FINDING,
+      groups: NUMBER,
+      tokens: NUMBER,
+      cost: COST,
+      previous: nullable(COST),
+    }),
   ),
 });
 
@@ -78,6 +85,8 @@ const INSIGHTS = Type.Object({
   cost: Type.Object({
     ...FINDING,
     total: COST,
+    tokens: NUMBER,
+    turnsWithoutTokens: NUMBER,
     previous: nullable(COST),
     days: Type.Array(Type.Object({ ...PERIOD, key: METADATA, cost: COST })),
     byProject: COST_TABLE,
@@ -97,6 +106,7 @@ const INSIGHTS = Type.Object({
  *
  * - `previous` is the period of the same length before it, if the history covers that.
  * - `failedCalls` also counts ordinary failures, such as assertions.
+ * - `tokens` counts input and output, and is 0 if none were reported.
  * - A cost is a lower bound if it has `unpricedTokens`.
  * - `days` covers at most the last three years. Totals cover the whole period.
  * - `incomplete` names the findings that leave out `sessions`, because their text wasn't stored

@@ -140,6 +140,6 @@ export function toCostSums(usage: TurnUsage, cost: Cost | undefined): CostSums {
 }
 
 /** `inputTokens` already includes cached tokens. */
-function countTokens({ inputTokens, outputTokens }: Readonly<Tokens>): number {
+export function countTokens({ inputTokens, outputTokens }: Readonly<Tokens>): number {
   return inputTokens + outputTokens;
 }

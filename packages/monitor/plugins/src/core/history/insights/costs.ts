@@ -5,13 +5,14 @@ import type { Cost, CostFinding, Insights } from '@aepkit/model/api';
 import { getOrCreate } from '../aggregate.js';
 import { findDayIndex } from '../days.js';
 import type { EstimateCost } from '../prices.js';
-import { findCost, noCost, toCostSums } from '../usage-table.js';
+import { countTokens, findCost, noCost, toCostSums, UsageAccumulator } from '../usage-table.js';
 import type { Report } from './report.js';
 
 type Dimensions = Pick<TurnUsage, 'project' | 'branch' | 'model'>;
 
 interface Tally {
   readonly dimensions: Dimensions;
+  tokens: number;
   readonly cost: Cost;
   readonly previous: Cost;
   readonly dailyUsd: number[];
@@ -25,6 +26,7 @@ export class Costs {
   readonly #report: Report;
   readonly #estimateCost: EstimateCost;
   readonly #total: Tally;
+  readonly #usage = new UsageAccumulator();
   readonly #dailyCosts: readonly Cost[];
   readonly #projects = new Map<string, Tally>();
   readonly #models = new Map<string, Tally>();
@@ -38,12 +40,16 @@ export class Costs {
   }
 
   add(usage: TurnUsage): void {
-    const cost = this.#computeCost(usage);
+    const found = findCost(usage, this.#estimateCost);
+    this.#usage.add(usage, found);
+    const cost = toKnownCost(usage, found);
     if (cost === undefined) return;
     const dayIndex = findDayIndex(this.#report.days, usage.time);
     const dayCost = this.#dailyCosts[dayIndex];
     if (dayCost !== undefined) addCost(dayCost, cost);
-    for (const { cost: sums, dailyUsd, sessionIds } of this.#getTallies(usage)) {
+    for (const tally of this.#getTallies(usage)) {
+      const { cost: sums, dailyUsd, sessionIds } = tally;
+      tally.tokens += countTokens(usage);
       addCost(sums, cost);
       sessionIds.add(usage.sessionId);
       if (dayCost !== undefined) dailyUsd[dayIndex] = (dailyUsd[dayIndex] ?? 0) + (cost.usd ?? 0);
@@ -51,19 +57,22 @@ export class Costs {
   }
 
   addPrevious(usage: TurnUsage): void {
-    const cost = this.#computeCost(usage);
+    const cost = toKnownCost(usage, findCost(usage, this.#estimateCost));
     if (cost === undefined) return;
     for (const { previous } of this.#getTallies(usage)) addCost(previous, cost);
   }
 
   view(): Insights['cost'] {
     const report = this.#report;
-    const { cost, previous, sessionIds } = this.#total;
+    const { previous, sessionIds } = this.#total;
+    const { sums } = this.#usage;
     const hasDimension = (tallies: Map<string, Tally>, name: keyof Dimensions): boolean =>
       report.mayRead && [...tallies.values()].some(({ dimensions }) => dimensions[name] !== null);
     return {
       ...report.link('cost', ['all'], sessionIds),
-      total: cost,
+      total: sums.cost,
+      tokens: countTokens(sums),
+      turnsWithoutTokens: sums.turnsWithoutTokens,
       previous: report.previous && previous,
       days: report.days.map((day, index) => ({
         ...day,
@@ -73,12 +82,6 @@ export class Costs {
       byModel: this.#viewTable(this.#models),
       byBranch: this.#viewTable(hasDimension(this.#branches, 'branch') ? this.#branches : []),
     };
-  }
-
-  /** Returns undefined for a turn without tokens. */
-  #computeCost(usage: TurnUsage): Cost | undefined {
-    const cost = toCostSums(usage, findCost(usage, this.#estimateCost));
-    return cost.usd === null && cost.unpricedTokens === 0 ? undefined : cost;
   }
 
   #getTallies({ sessionId, branch, model }: TurnUsage): Tally[] {
@@ -95,7 +98,7 @@ export class Costs {
   }
 
   #createTally(dimensions: Partial<Dimensions>): Tally {
-    const sums = { cost: noCost(), previous: noCost(), dailyUsd: [] };
+    const sums = { tokens: 0, cost: noCost(), previous: noCost(), dailyUsd: [] };
     return { dimensions: { ...NO_DIMENSIONS, ...dimensions }, ...sums, sessionIds: new Set() };
   }
 
@@ -119,23 +122,32 @@ export class Costs {
     const others = {
       ...report.link('cost', [othersKey], sessionIds),
       groups: sorted.length - end,
+      tokens: sorted.slice(end).reduce((sum, [, { tokens }]) => sum + tokens, 0),
       cost,
       previous: report.previous && previous,
     };
     return { rows, others };
   }
 
-  #viewRow(key: string, { dimensions, cost, previous, dailyUsd, sessionIds }: Tally): CostFinding {
+  #viewRow(key: string, tally: Tally): CostFinding {
+    const { dimensions, tokens, cost, previous, dailyUsd, sessionIds } = tally;
     const report = this.#report;
     return {
       ...report.link('cost', [key], sessionIds),
       ...dimensions,
       ...report.nameProject(dimensions.project),
+      tokens,
       cost,
       previous: report.previous && previous,
       dailyUsd: report.days.map((_day, index) => dailyUsd[index] ?? 0),
     };
   }
+}
+
+/** Returns undefined for a turn without tokens. */
+function toKnownCost(...args: Parameters<typeof toCostSums>): Cost | undefined {
+  const cost = toCostSums(...args);
+  return cost.usd === null && cost.unpricedTokens === 0 ? undefined : cost;
 }
 
 function byCostDescending(a: Tally, b: Tally): number {

@@ -34,10 +34,11 @@ it('cost by day, project, model and branch is compared with the period before', 
   expect(previous).toEqual({ since: START - 30 * DAY, until: START });
   expect(cost).toMatchObject({
     total: { usd: 6 },
+    tokens: 6e6,
     previous: { usd: 9 },
     byProject: {
       rows: [
-        { projectName: 'shop', cost: { usd: 4 }, previous: { usd: 2 }, sessions: 2 },
+        { projectName: 'shop', tokens: 4e6, cost: { usd: 4 }, previous: { usd: 2 }, sessions: 2 },
         { projectName: 'blog', cost: { usd: 2 }, previous: { usd: null } },
       ],
       others: { groups: 1, cost: { usd: null }, previous: { usd: 7 } },
@@ -65,7 +66,7 @@ it('the others of a cost table lead to their sessions', async () => {
   );
   await store(monitor, sessions);
   const { others } = (await readInsights(monitor, `${PERIOD}&limit=1`)).cost.byProject;
-  expect(others).toMatchObject({ groups: 2, sessions: 2, cost: { usd: 3 } });
+  expect(others).toMatchObject({ groups: 2, sessions: 2, tokens: 3e6, cost: { usd: 3 } });
   expect((await listSessions(monitor, others!)).sort()).toEqual(
     sessions
       .slice(1)
@@ -90,7 +91,7 @@ it('nothing is compared with a period that the history covers only in part', asy
   ]);
   expect(await readInsights(monitor)).toMatchObject({
     previous: null,
-    cost: { total: { usd: 1, unpricedTokens: 500 }, previous: null },
+    cost: { total: { usd: 1, unpricedTokens: 500 }, tokens: 1_000_500, previous: null },
   });
 });
 
