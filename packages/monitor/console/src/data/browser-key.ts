@@ -31,6 +31,8 @@ const browserKey = signal<BrowserKey | undefined>(undefined);
 export const pairingError = signal<string | undefined>(undefined);
 /** The access token is short-lived, so it's only kept in memory. */
 let token: string | undefined;
+/** Whether this tab may have loaded something that needs the key. */
+let hasSignedIn = false;
 let pendingSignIn: Promise<string | undefined> | undefined;
 /** The nonce for the first sign-in, prefetched while the browser key loads. */
 let firstNonce: Promise<string> | undefined;
@@ -88,9 +90,11 @@ async function redeemCode(code: string): Promise<void> {
 
   const pair = await crypto.subtle.generateKey(ALGORITHM, false, ['sign', 'verify']);
   const publicKey = base64(await crypto.subtle.exportKey('spki', pair.publicKey));
-  const body = { code, publicKey, name: browserName() };
+  const previous = await idb.get<BrowserKey>(KEY_NAME, keyStore);
+  const previousToken = previous && (await signIn(previous).catch(() => undefined));
+  const body = { code, publicKey, name: browserName(), previousToken };
   const { id } = await anonymousApi.call('POST /api/browser-keys', { body });
-  await idb.set(KEY_NAME, { id, privateKey: pair.privateKey }, keyStore);
+  if (id !== previous?.id) await idb.set(KEY_NAME, { id, privateKey: pair.privateKey }, keyStore);
 }
 
 /**
@@ -104,6 +108,10 @@ export async function accessToken(): Promise<string | undefined> {
     pendingSignIn = undefined;
   });
   token = await pendingSignIn;
+  // Reloading drops whatever the key has loaded. It also passes the stream on to the next tab,
+  // which is then refused in turn.
+  if (token === undefined && hasSignedIn) location.reload();
+  hasSignedIn = token !== undefined;
   return token;
 }
 
@@ -134,7 +142,9 @@ async function signIn({ id, privateKey }: BrowserKey): Promise<string | undefine
   } catch (error) {
     // Only delete the browser key if the monitor no longer recognizes it.
     if (!hasCode(error, 'unknown-key')) throw error;
-    await idb.del(KEY_NAME, keyStore);
+    // Another tab may have stored a new key since.
+    const forget = (stored?: BrowserKey) => (stored?.id === id ? undefined : stored);
+    await idb.update<BrowserKey | undefined>(KEY_NAME, forget, keyStore);
     browserKey.value = undefined;
     return undefined;
   }

@@ -58,6 +58,24 @@ it('the page says that an address was used before, and shows names and numbers o
   expect(await page.getByText('Say hello').count()).toBe(0);
 });
 
+it('pairing again keeps one key, and removing it locks every tab', async ({
+  monitor,
+  page,
+  open,
+}) => {
+  await monitor.send('first', 'run.started', { prompt: 'Say hello' });
+  const tabs = [page, await page.context().newPage()];
+  await open('/sessions');
+  await page.getByText('Say hello').waitFor();
+  await tabs[1]?.goto(`${monitor.url}/sessions${new URL(await monitor.signInAddress()).hash}`);
+  await tabs[1]?.getByText('Say hello').waitFor();
+
+  const { browserKeys } = await monitor.api.call('GET /api/browser-keys');
+  expect(browserKeys).toHaveLength(1);
+  await monitor.api.call('DELETE /api/browser-keys/{id}', { id: browserKeys[0]!.id });
+  for (const tab of tabs) await tab.getByText('Say hello').waitFor({ state: 'detached' });
+});
+
 it.for([{ 'local-read': 'off' }, { 'public-url': ['https://laptop.example'] }] as const)(
   'with %j, a browser without a key is asked to pair, and told why its link failed',
   async (settings, { home, page }) => {

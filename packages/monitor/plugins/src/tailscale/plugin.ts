@@ -45,10 +45,11 @@ export const tailscalePlugin = definePlugin({
         return replaceUrl(undefined, existingTunnel.url);
       }
 
-      await close();
+      // The old address stays in the setting meanwhile, since removing it would unpair its phones.
+      if (existingTunnel !== undefined) await closeTunnel(existingTunnel);
       const tunnel = { url: await findFreeUrl(), target };
       // Change the setting first, so that a key is required before anyone else can connect.
-      await replaceUrl(undefined, tunnel.url);
+      await replaceUrl(existingTunnel?.url, tunnel.url);
       await tunnelState.save(tunnel);
       try {
         await serve(tunnel);

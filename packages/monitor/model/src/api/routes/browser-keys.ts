@@ -22,9 +22,12 @@ const SECRET = prefiltered(Type.String());
 
 export const BROWSER_KEY_ROUTES = routeTable(
   defineRoute('GET /api/browser-keys', {
-    summary: 'paired browsers',
+    summary: 'paired browsers, and the `current` one if a browser asks',
     scope: 'owner',
-    response: Type.Object({ browserKeys: Type.Array(BROWSER_KEY_INFO) }),
+    response: Type.Object({
+      browserKeys: Type.Array(BROWSER_KEY_INFO),
+      current: Type.Optional(METADATA),
+    }),
   }),
 
   defineRoute('POST /api/browser-keys/codes', {
@@ -48,7 +51,12 @@ export const BROWSER_KEY_ROUTES = routeTable(
       'pairs a browser, using a code from `/api/browser-keys/codes`. ' +
       'Its public key is for ECDSA on P-256, as SPKI in base64',
     scope: 'open',
-    body: Type.Object({ code: Type.String(), publicKey: Type.String(), name: Type.String() }),
+    body: Type.Object({
+      code: Type.String(),
+      publicKey: Type.String(),
+      name: Type.String(),
+      previousToken: Type.Optional(Type.String()),
+    }),
     response: Type.Object({ id: METADATA }),
     status: 201,
     // Another program on this port may have left its own files in the browser's cache.

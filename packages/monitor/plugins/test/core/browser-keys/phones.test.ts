@@ -1,9 +1,10 @@
+import { generateKeyPairSync } from 'node:crypto';
 import { writeFile } from 'node:fs/promises';
 
 import { startPlugins } from '@aepkit/endpoint/testing';
 import { historyStore } from '@aepkit/history/storage';
 import { tempDir } from '@aepkit/testkit';
-import { codeIn, createBrowser, openPairingLink } from '@aepkit/testkit/browser-keys';
+import { callApi, codeIn, createBrowser, openPairingLink } from '@aepkit/testkit/browser-keys';
 import { expect, it, onTestFinished, vi } from 'vitest';
 
 import {
@@ -68,6 +69,58 @@ it('a phone loses its rights with the address at which it was paired', async () 
   const { endpoint, read, phone } = await start();
   await endpoint.configure({ 'public-url': ['https://other.example'] });
   expect(await read({ ...phone, ...THROUGH_TUNNEL })).toBe(401);
+});
+
+it("removing an address ends its keys and codes for good, and no other address's", async () => {
+  const { endpoint, createLink, read, phone } = await start();
+  const forwarded = 'http://127.0.0.1:9000';
+  await endpoint.configure({ 'public-url': [ORIGIN, forwarded] });
+  const pair = async (origin: string) => {
+    const { body } = await endpoint.call<{ path: string }>('POST /api/browser-keys/codes');
+    return await openPairingLink(endpoint.url, body.path, origin);
+  };
+  const desk = await pair(endpoint.url);
+  const laptop = await pair(forwarded);
+  const link = await createLink();
+  const readAll = () => Promise.all([phone, laptop.headers, desk.headers].map(read));
+  expect(await readAll()).toEqual([200, 200, 200]);
+
+  await endpoint.configure({ 'public-url': [] });
+  await endpoint.configure({ 'public-url': [ORIGIN, forwarded] });
+  expect(await readAll()).toEqual([401, 401, 200]);
+  expect((await createBrowser(endpoint.url, codeIn(link), ORIGIN)).status).toBe(403);
+});
+
+it('a browser that pairs again has one key, which is new only if its rights change', async () => {
+  const { endpoint } = await start();
+  const createCode = async (headers?: Headers) =>
+    codeIn(
+      (await endpoint.call<{ path: string }>('POST /api/browser-keys/codes', { headers })).body
+        .path,
+    );
+  const guest = await endpoint.authorize({ scopes: ['observe'] });
+  const desk = await createBrowser(endpoint.url, await createCode());
+  const { token } = (await desk.signIn(endpoint.url)).body;
+  const publicKey = generateKeyPairSync('ec', { namedCurve: 'P-256' })
+    .publicKey.export({ type: 'spki', format: 'der' })
+    .toString('base64');
+  async function pairAgain(code: string, previousToken: string | undefined) {
+    const body = { code, publicKey, name: 'Desk', previousToken };
+    return (await callApi(endpoint.url, 'POST', 'browser-keys', { body })).body.id;
+  }
+
+  expect(await pairAgain(await createCode(), token)).toBe(desk.id);
+  // Only a token proves that a key is the caller's.
+  const other = await pairAgain(await createCode(guest), desk.id);
+  expect((await callApi(endpoint.url, 'GET', 'browser-keys', { token })).body).toMatchObject({
+    browserKeys: [{ origin: ORIGIN }, { id: desk.id }, { id: other }],
+    current: desk.id,
+  });
+
+  const id = await pairAgain(await createCode(guest), token);
+  expect((await endpoint.call('GET /api/browser-keys')).body).toMatchObject({
+    browserKeys: [{ origin: ORIGIN }, { id: other }, { id }],
+  });
 });
 
 it('a phone can neither change settings nor pair another phone, even if its proxy hides itself', async () => {

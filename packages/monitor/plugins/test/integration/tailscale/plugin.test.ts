@@ -3,17 +3,19 @@ import { readFile, writeFile } from 'node:fs/promises';
 
 import { startPlugins } from '@aepkit/endpoint/testing';
 import { historyStore } from '@aepkit/history/storage';
+import type { Plugin } from '@aepkit/plugin';
 import { tempDir } from '@aepkit/testkit';
+import { openPairingLink } from '@aepkit/testkit/browser-keys';
 import { fakeTailscale, TAILNET_HOST } from '@aepkit/testkit/phone';
 import { needs, stubHome } from '@aepkit/testkit/system';
 import { expect, it, onTestFinished, vi } from 'vitest';
 
-import { apiPlugin } from '../../../src/core/index.js';
+import { apiPlugin, browserKeysPlugin } from '../../../src/core/index.js';
 import tailscalePlugin from '../../../src/tailscale/index.js';
 
 const ORIGIN = `https://${TAILNET_HOST}`;
 
-async function start() {
+async function start(more: readonly Plugin[] = []) {
   // On macOS, the real app would be found.
   needs('the programs of Linux');
   const home = await tempDir();
@@ -26,7 +28,7 @@ async function start() {
   onTestFinished(() => void vi.unstubAllEnvs());
 
   const options = { store: historyStore, sources: { config } };
-  const endpoint = await startPlugins([apiPlugin, tailscalePlugin], options);
+  const endpoint = await startPlugins([apiPlugin, tailscalePlugin, ...more], options);
   onTestFinished(() => endpoint.close());
   return {
     endpoint,
@@ -51,6 +53,21 @@ it('serves on a port that is neither in use nor a funnel, and takes that back', 
   await send('DELETE');
   expect(tailscale.findTarget(10_000)).toBeUndefined();
   expect(await readConfig()).not.toContain('public-url');
+});
+
+it('repairing a tunnel keeps its phones, and closing it unpairs them', async () => {
+  const { endpoint, tailscale, send } = await start([browserKeysPlugin]);
+  const list = async () => (await endpoint.call('GET /api/browser-keys')).body;
+  await send('PUT');
+  const { body } = await endpoint.call<{ address: string }>('POST /api/browser-keys/phone-codes');
+  const { id } = await openPairingLink(endpoint.url, body.address, ORIGIN);
+  tailscale.set('serve.json', {});
+  await send('PUT');
+  expect(await list()).toMatchObject({ browserKeys: [{ id }] });
+
+  await send('DELETE');
+  await send('PUT');
+  expect(await list()).toEqual({ browserKeys: [] });
 });
 
 it('leaves its address alone if that leads to another program by now', async () => {

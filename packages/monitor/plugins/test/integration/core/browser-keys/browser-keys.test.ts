@@ -101,9 +101,26 @@ it('a browser has the rights of the token that let it in, while the monitor know
     data: dir.path,
     token: 'another-token-with-the-same-name',
   });
-  const later = await browser.signIn(second.url);
-  expect((await call(second.url, 'GET', 'sessions', { token: later.body.token })).status).toBe(401);
+  expect((await browser.signIn(second.url)).body).toMatchObject({ error: 'unknown-key' });
+  expect((await second.call('GET /api/browser-keys')).body).toEqual({ browserKeys: [] });
   await second.close();
+});
+
+it('a start without its address unpairs a phone, but one on another port unpairs nobody', async () => {
+  await using dir = await tempDir();
+  const origin = 'https://laptop.example';
+  const settings = { port: await reservePort(), data: dir.path, 'public-url': [origin] };
+  const first = await startMonitor(settings);
+  const pair = async (page: string) =>
+    createBrowser(first.url, await codeOf(first.url, await ownerOf(dir.path)), page);
+  const [desk, phone] = [await pair(first.url), await pair(origin)];
+  expect(phone.status).toBe(201);
+  await first.close();
+  await (await startMonitor({ port: await reservePort(), data: dir.path })).close();
+
+  await using last = await startMonitor(settings);
+  const { body } = await last.call('GET /api/browser-keys');
+  expect(body).toMatchObject({ browserKeys: [{ id: desk.id }] });
 });
 
 it('neither a stranger on the network nor a guest with many browsers can sign the owner out', async () => {
