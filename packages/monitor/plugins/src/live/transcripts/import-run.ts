@@ -2,7 +2,7 @@
 import type { Ceilings } from '@aepkit/adapters/kit';
 import { folderNames } from '@aepkit/agents/folders';
 import type { Transcript } from '@aepkit/agents/transcripts';
-import type { Capture } from '@aepkit/envelope';
+import { type Capture, CAPTURES } from '@aepkit/envelope';
 import type { ImportProgress } from '@aepkit/model/api';
 import type { Logger } from '@aepkit/plugin';
 import type { RedactorOptions } from '@aepkit/redaction';
@@ -30,6 +30,8 @@ const SAVE_INTERVAL_MS = 3000;
 
 /** Capture levels and redaction options, in a form that can be passed to a thread. */
 interface CapturePlan {
+  /** The `capture` setting or its override, with `none` for the default, which saves no text. */
+  readonly capture: Capture;
   readonly levels: Ceilings;
   readonly redaction: RedactorOptions;
 }
@@ -60,6 +62,8 @@ export class ImportRun {
   readonly #project: readonly string[] | undefined;
   /** The current file, and those that the thread has begun to read ahead. */
   readonly #openFiles = new Map<Transcript, OpenFile>();
+  /** The level at which each open file is being read. */
+  readonly #captures = new WeakMap<Transcript, Capture>();
   #queue = new FileQueue([]);
   #scannedAt = 0;
   #savedAt = performance.now();
@@ -135,10 +139,19 @@ export class ImportRun {
       return;
     }
     this.#queue.retrySubagents(target.startedSessions);
-    imported.add(file, query, result, performance.now() - startedAt);
+    const capture = query.capture ?? this.#findStoredCapture(file, target);
+    imported.add(file, { ...query, capture }, result, performance.now() - startedAt);
     this.#hasChanges = true;
     progress.filesDone += 1;
     onRead(file.bytes);
+  }
+
+  /** Without `query.capture`, whatever was stored earlier keeps its level. */
+  #findStoredCapture(file: Transcript, { lacksText }: FileImport): Capture {
+    const { query, imported } = this.#options;
+    const earlier = imported.findReadings(file, query.project).map(({ capture }) => capture);
+    const levels = [lacksText ? undefined : this.#captures.get(file), ...earlier];
+    return CAPTURES.find((level) => levels.some((each = 'none') => each === level)) ?? 'none';
   }
 
   #createTarget(file: Transcript): FileImport {
@@ -194,7 +207,8 @@ export class ImportRun {
     const readAhead = this.#openFiles.get(file);
     if (readAhead !== undefined) return readAhead;
     const { query, imported } = this.#options;
-    const { levels, redaction } = this.#deps.planCapture(query.capture);
+    const { capture, levels, redaction } = this.#deps.planCapture(query.capture);
+    this.#captures.set(file, capture);
     const request = {
       file,
       isQuiet: isQuiet(file, this.#scannedAt),

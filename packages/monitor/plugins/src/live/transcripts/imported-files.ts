@@ -46,7 +46,7 @@ export interface FileResult {
 export interface Reading extends FileResult {
   /** Whether the file has changed since. */
   readonly isOutdated: boolean;
-  /** From the {@link ImportQuery}. */
+  /** The level at which all of its Events are stored, if that's known. */
   readonly capture: Capture | undefined;
   /** In milliseconds since 1970, or 0 if it was before a restart. */
   readonly endedAt: number;

@@ -110,6 +110,7 @@ export function createDeps({
       Promise.resolve(reader.read(payload, { ...options, time, events })),
     thread: createFakeThread(),
     planCapture: (capture) => ({
+      capture: capture ?? ceiling,
       levels: { ceiling: capture ?? ceiling, ceilings: {} },
       redaction: {},
     }),

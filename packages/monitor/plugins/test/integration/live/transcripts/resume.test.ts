@@ -61,7 +61,7 @@ async function openMonitor(data: string, isStored = (_event: AepEvent) => true) 
   }
   const imports = await Imports.open(createStateStore(data), {
     ...createDeps({ adapter, history, hookIngest }),
-    planCapture: () => ({ levels, redaction: {} }),
+    planCapture: () => ({ capture: levels.ceiling, levels, redaction: {} }),
   });
   return {
     data,

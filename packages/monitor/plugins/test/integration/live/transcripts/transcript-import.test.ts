@@ -368,10 +368,37 @@ it.for([
   },
 );
 
+it.each([
+  ['redacted', undefined, 0],
+  ['metadata', undefined, 1],
+  ['metadata', '/', 1],
+] as const)(
+  'after an import at the level %s for the project %s, and one with text, %i files lack text',
+  async (capture, project, count) => {
+    await withMachine(async ({ runImport, imports, deps, past }) => {
+      const countLacking = async () =>
+        (await imports.find({ from: ['claude-code'], capture: 'redacted' }))[0]?.newFiles;
+      const levels = { ceiling: capture, ceilings: {} };
+      vi.spyOn(deps, 'planCapture').mockReturnValueOnce({ capture, levels, redaction: {} });
+      writeOnly(past, { 'blog/s.jsonl': claudeCalls('1') });
+      await runImport(false, project);
+      writeOnly(past, { 'blog/s.jsonl': claudeCalls('1', '2') });
+      await runImport();
+      expect(await countLacking()).toBe(count);
+      await runImport(false, undefined, 'redacted');
+      expect(await countLacking()).toBe(0);
+    });
+  },
+);
+
 it('an import of a file that has grown adds its earlier messages if the capture level has risen', async () => {
   await withMachine(async ({ runImport, deps, events, past }) => {
     const levels = { ceiling: 'metadata', ceilings: {} } as const;
-    vi.spyOn(deps, 'planCapture').mockReturnValueOnce({ levels, redaction: {} });
+    vi.spyOn(deps, 'planCapture').mockReturnValueOnce({
+      capture: 'metadata',
+      levels,
+      redaction: {},
+    });
     for (const text of [claudeCalls('1'), claudeCalls('1', '2')]) {
       writeOnly(past, { 'blog/s.jsonl': text });
       await runImport();
