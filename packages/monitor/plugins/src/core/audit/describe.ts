@@ -46,7 +46,11 @@ const DESCRIPTIONS: { readonly [Name in keyof Routes]?: Describe<Name> } = {
     `Moved ${formatCount(sessions, 'session')} from ${body.from} to ${body.to}`,
   'POST /api/import': () => 'Started importing history',
   'DELETE /api/import': () => 'Stopped importing history',
-  'POST /api/notifications/test': () => 'Sent a test notification',
+  'POST /api/notifications/test': (_input, { results }) => {
+    const failed = results.filter(({ error }) => error !== null).map(({ channel }) => channel);
+    if (failed.length > 0) return `Failed to send a test notification to ${failed.join(', ')}`;
+    return results.length === 0 ? 'Found no channel to test' : 'Sent a test notification';
+  },
 };
 
 /** Describes a call for the audit log, or returns undefined if it shouldn't be logged. */

@@ -2,10 +2,12 @@ import { appendFile, writeFile } from 'node:fs/promises';
 
 import { tokenLine } from '@aepkit/access/internal';
 import { createToken } from '@aepkit/access/internal/token-store';
+import { ROUTES } from '@aepkit/model/api';
 import { tempDir } from '@aepkit/testkit';
 import { stubHome } from '@aepkit/testkit/system';
 import { expect, it } from 'vitest';
 
+import { describeCall } from '../../../src/core/audit/describe.js';
 import { checkExposedCredentials } from '../../../src/core/audit/doctor.js';
 import { appendAudit, readAudit } from '../../../src/core/audit/log.js';
 
@@ -71,4 +73,13 @@ it("an entry that isn't UTF-8 is reported as damaged, and costs no other", async
   await appendFile(dir.file('audit.jsonl'), '{"at":1,"by":"kim","text":"café"}\n', 'latin1');
   const texts = (await readAudit(dir.path)).map(({ text }) => text);
   expect(texts).toEqual(['café', 'An entry in audit.jsonl is damaged']);
+});
+
+it.each([
+  [[{ channel: 'ntfy', error: null }], 'Sent a test notification'],
+  [[{ channel: 'ntfy', error: '403' }], 'Failed to send a test notification to ntfy'],
+  [[], 'Found no channel to test'],
+])('a test notification with the results %j is logged as "%s"', (results, text) => {
+  const contract = ROUTES['POST /api/notifications/test'];
+  expect(describeCall({ contract, input: {}, result: { results } } as never)).toBe(text);
 });

@@ -21,6 +21,7 @@ import {
   apiPlugin,
   type FindAlternative,
   historyApiPlugin,
+  noticesPlugin,
 } from '../../../src/core/index.js';
 import { LIVE_PLUGINS } from '../../../src/live/index.js';
 import { type Message, notifyPlugin } from '../../../src/notify/index.js';
@@ -29,6 +30,7 @@ const PLUGINS = [
   httpPlugin,
   apiPlugin,
   historyApiPlugin,
+  noticesPlugin,
   redactPlugin,
   notifyPlugin,
   ...LIVE_PLUGINS,
@@ -524,6 +526,21 @@ it('a message is sent again with the same id if the server fails', async () => {
   const { body } = await server.next();
   for (const fire of await retries(1)) fire();
   expect((await server.next()).body).toBe(body);
+});
+
+it.each([
+  ['a test gets through', () => monitor.call('POST /api/notifications/test')],
+  ['the channel is turned off', () => configure({})],
+])('a refused notification leaves a notice until %s', async (_name, mend) => {
+  const listNotices = async () => (await monitor.call('GET /api/notices')).body;
+  await useWebhook();
+  server.statuses.push(403);
+  await tell('refused', ['run.started', 'run.finished']);
+  await expect.poll(listNotices, PATIENCE).toMatchObject({
+    notices: [{ id: 'notify-failed-webhook', text: expect.stringContaining('403') as string }],
+  });
+  await mend();
+  await expect.poll(listNotices, PATIENCE).toEqual({ notices: [] });
 });
 
 it('a test needs the owner, follows no redirect, and reports each failure without a secret', async () => {
