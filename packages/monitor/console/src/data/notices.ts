@@ -11,15 +11,21 @@ export const notices = signal<Output<'GET /api/notices'>['notices']>([]);
 export function followNotices(): void {
   const due = computed(() => connection.value.live && minute.value);
   effect(() => {
-    if (due.value !== false && untracked(isPaired)) void load();
+    if (due.value !== false && untracked(isPaired)) void loadNotices();
   });
 }
 
-export function dismissNotice(id: string): void {
-  void api.call('DELETE /api/notices/{id}', { id }).then(load, load);
+/** Shows a notice of the page's own, until the notices are next loaded. */
+export function showNotice(notice: { id: string; text: string; remedy: string }): void {
+  const others = notices.value.filter(({ id }) => id !== notice.id);
+  notices.value = [...others, { ...notice, at: Date.now() }];
 }
 
-async function load(): Promise<void> {
+export function dismissNotice(id: string): void {
+  void api.call('DELETE /api/notices/{id}', { id }).then(loadNotices, loadNotices);
+}
+
+export async function loadNotices(): Promise<void> {
   const response = await api.call('GET /api/notices').catch(() => undefined);
   notices.value = response?.notices ?? [];
 }

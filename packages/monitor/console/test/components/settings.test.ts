@@ -4,6 +4,7 @@ import { fireEvent, screen } from '@testing-library/dom';
 import { describe, expect } from 'vitest';
 
 import { now } from '../../src/data/live.js';
+import { notices } from '../../src/data/notices.js';
 import { navigate } from '../../src/lib/route.js';
 import { type RowLabel, settingHref, SETTINGS_TABS } from '../../src/shell/settings-tabs.js';
 import { Settings } from '../../src/views/settings/settings.js';
@@ -62,6 +63,23 @@ describe('switches and fields', () => {
     expect([field.value, alertText()]).toEqual(['30', expect.stringContaining('responding')]);
   });
 
+  it.for([true, false])(
+    'a refused value (%s) gives way to the saved one, and is reported after leaving the tab',
+    async (isRefused, { monitor }) => {
+      notices.value = [];
+      withSettings(monitor, { 'keep-days': buildSetting(3) });
+      if (isRefused) monitor.refuse(SAVE, 'keep-days must be a number');
+      await showTab('privacy');
+      await type(/Keep sessions for/, '90');
+      await leaveField();
+      expect(screen.getByRole<HTMLInputElement>('textbox').value).toBe(isRefused ? '3' : '90');
+      await showTab('devices');
+      expect(notices.value.map(({ text }) => text)).toEqual(
+        isRefused ? ['“Keep sessions for” wasn’t changed.'] : [],
+      );
+    },
+  );
+
   it('a field shows the value in force, and is empty if that means off', async ({ monitor }) => {
     withSettings(monitor, { 'keep-days': buildSetting(7), 'keep-mb': buildSetting(0) });
     await showTab('privacy');
@@ -115,13 +133,18 @@ describe('switches and fields', () => {
     [1, ' 2.5 ', 2.5],
     [1, '0', 0],
     [1, 'soon', 'soon'],
+    [1, '90 days', 90],
+    [1, '1 Day', 1],
+    [1, '3 months', '3 months'],
     [1, ' ', null],
     ['text', '007', '007'],
     [['a'], 'a, b', ['a', 'b']],
   ] as const)(
     'a field with %j saves the input "%s" as %j',
     async ([value, input, expected], { monitor }) => {
-      const saved = withSettings(monitor, { volume: buildSetting(value, { plugin: 'bell' }) });
+      const saved = withSettings(monitor, {
+        volume: buildSetting(value, { plugin: 'bell', unit: 'days' }),
+      });
       await showTab('general');
       await type(/volume/, input);
       await leaveField();
@@ -188,12 +211,20 @@ describe('the capture level', () => {
   it.for([
     [/^Save conversations/, 'redacted'],
     [/^Don’t save/, 'default'],
-    [/^Save everything/, 'full'],
   ] as const)('%s saves the level %s', async ([label, capture], { monitor }) => {
     const saved = withSettings(monitor, { capture: buildSetting('metadata') });
     await showTab('privacy');
     await click(radio(label));
     expect([saved, radio(label).checked]).toEqual([[{ capture }], true]);
+  });
+
+  it('secrets are saved only after a confirmation', async ({ monitor }) => {
+    const saved = withSettings(monitor, { capture: buildSetting('redacted') });
+    await showTab('privacy');
+    await click(radio(/^Save everything/));
+    expect([saved, radio(/^Save everything/).checked]).toEqual([[], false]);
+    await click('Save everything');
+    expect([saved, radio(/^Save everything/).checked]).toEqual([[{ capture: 'full' }], true]);
   });
 
   it('clicking a level’s name chooses it', async ({ monitor }) => {
@@ -227,7 +258,10 @@ describe('the history', () => {
     await click('Delete old sessions…');
     await click('Cancel');
     expect(monitor.writes).toEqual([]);
+    const settings = { 'keep-days': buildSetting(3), 'keep-mb': buildSetting(100) };
+    monitor.respond('GET /api/settings', { settings });
     await click('Delete old sessions…');
+    expect(pageText()).toContain('older than 3 days, and the oldest sessions beyond 100 MB');
     await click('Delete');
     expect(monitor.writes).toEqual([['POST /api/prune', undefined]]);
     expect(pageText()).toContain('Deleted 2 sessions.');
@@ -246,6 +280,23 @@ describe('the history', () => {
     await click('Import');
     expect(monitor.writes).toEqual([['POST /api/import', { body: {} }]]);
   });
+
+  it.for([
+    ['redacted', 2, [['POST /api/import', { body: { capture: 'redacted' } }]]],
+    ['redacted', 0, []],
+    ['default', 2, []],
+  ] as const)(
+    'at the level %s, with %i transcripts that lack text, adding text sends %j',
+    async ([capture, lacking, writes], { monitor }) => {
+      withSettings(monitor, { capture: buildSetting(capture) });
+      monitor.respond('GET /api/transcripts', (input: object) => ({
+        agents: [{ files: 2, newFiles: 'capture' in input ? lacking : 0 }],
+      }));
+      await showTab('privacy');
+      if (enabledButtons().includes('Add text')) await click('Add text');
+      expect(monitor.writes).toEqual(writes);
+    },
+  );
 
   it('a running import says that totals are incomplete, and can be stopped', async ({
     monitor,
@@ -277,6 +328,16 @@ describe('notifications', () => {
       [SAVE, { body: { 'notify-ntfy': 'https://ntfy.example/a', 'notify-ntfy-token': null } }],
       [TEST, { channel: 'ntfy' }],
     ]);
+  });
+
+  it('a channel whose notification failed no longer says that it’s on', async ({ monitor }) => {
+    notices.value = [];
+    withSettings(monitor, { ...NOTIFY, 'notify-slack': buildSetting(null) });
+    await showTab('notifications');
+    expect(pageText()).toContain('SlackOn');
+    notices.value = [{ id: 'notify-failed-slack', text: '', remedy: '', at: NOW }];
+    await settle();
+    expect(pageText()).toContain('SlackThe last notification failed');
   });
 
   it('turning a channel off removes all of its secrets', async ({ monitor }) => {
@@ -332,7 +393,7 @@ describe('phones', () => {
   async function showPhones(monitor: FakeMonitor, urls: string[], browserKeys: object[] = []) {
     withSettings(monitor, { 'public-url': buildSetting(urls) });
     monitor.respond('GET /api/tailscale', { installed: true, url: TAILNET });
-    monitor.respond('GET /api/browser-keys', { browserKeys });
+    monitor.respond('GET /api/browser-keys', { browserKeys, current: 'k1' });
     monitor.respond(CODES, { address: `${TUNNEL}/#code=abc`, expiresAt: NOW + 600_000 });
     await showTab('devices');
   }
@@ -362,16 +423,43 @@ describe('phones', () => {
     ],
   ] as const)('turning off the public URLs %j sends %j', async ([urls, write], { monitor }) => {
     await showPhones(monitor, [...urls]);
+    await click('Turn off…');
+    expect(monitor.writes).toEqual([]);
     await click('Turn off');
     expect(monitor.writes).toEqual([write]);
   });
 
-  it('Remove revokes the key of that browser', async ({ monitor }) => {
+  it('turning off leaves no address on, even beside Tailscale', async ({ monitor }) => {
+    await showPhones(monitor, [TAILNET, TUNNEL]);
+    await click('Turn off…');
+    await click('Turn off');
+    expect(monitor.writes.map(([route]) => route)).toEqual(['DELETE /api/tailscale', SAVE]);
+  });
+
+  it('a used code stays away after its phone is removed', async ({ monitor }) => {
+    await showPhones(monitor, [TUNNEL]);
+    await click('Pair a phone');
+    const phone = { id: 'k2', name: 'Android', origin: TUNNEL, createdAt: NOW, usedAt: NOW };
+    for (const browserKeys of [[phone], []]) {
+      monitor.respond('GET /api/browser-keys', { browserKeys });
+      now.value += 1000;
+      await settle(2000);
+      expect(pageText().includes('Android')).toBe(browserKeys.length > 0);
+      expect(pageText()).not.toContain('Scan this');
+    }
+  });
+
+  it('Remove revokes the key of that browser, and asks first if it’s this one', async ({
+    monitor,
+  }) => {
     const keys = [
       { id: 'k1', name: 'Laptop', origin: FORWARDED, createdAt: NOW, usedAt: NOW },
       { id: 'k2', name: 'Android', origin: TUNNEL, createdAt: NOW, usedAt: NOW },
     ];
     await showPhones(monitor, [TUNNEL], keys);
+    expect(pageText()).toMatch(/LaptopThis browser.*Androidhttps/);
+    await click('Remove Laptop');
+    await click('Cancel');
     await click('Remove Android');
     expect(monitor.writes).toEqual([['DELETE /api/browser-keys/{id}', { id: 'k2' }]]);
   });

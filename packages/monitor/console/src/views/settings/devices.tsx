@@ -3,10 +3,11 @@ import type { BrowserKeyInfo } from '@aepkit/model/api';
 import { useState } from 'preact/hooks';
 import { encode } from 'uqr';
 
+import { aep } from '../../data/aep-command.js';
 import { minute, now, offlineReason } from '../../data/live.js';
 import { useLoad } from '../../data/load.js';
 import { api } from '../../data/source.js';
-import { formatAgo, formatClock, formatDate, visible } from '../../lib/format.js';
+import { formatAgo, formatClock, formatDate, formatList, visible } from '../../lib/format.js';
 import { useAction } from '../../ui/action.js';
 import { Button, CopyButton } from '../../ui/button.js';
 import { Failure } from '../../ui/states.js';
@@ -24,24 +25,30 @@ const QUIET_ZONE = 4;
 interface Code {
   readonly address: string;
   readonly expiresAt: number;
-  /** The ids of the browsers that were already paired when the code was created. */
-  readonly pairedIds: readonly string[];
+  /** When the latest browser was paired, as of the code's creation. */
+  readonly lastPairedAt: number;
+  readonly isUsed?: true;
 }
 
 export function Devices() {
   const [code, setCode] = useState<Code>();
   // Keep polling after the scan, since the phone enables notifications a moment later.
   const isPairing = code !== undefined && now.value < code.expiresAt;
-  const refresh = { revision: isPairing && now.value, throttleMs: RELOAD_MS };
+  // Removing an address unpairs its browsers.
+  const revision = `${isPairing && now.value} ${readAddresses().urls.join()}`;
+  const refresh = { revision, throttleMs: RELOAD_MS };
   const browsers = useLoad('GET /api/browser-keys', {}, refresh);
   const pushIds = useLoad('GET /api/push/browsers', {}, refresh).data?.ids ?? [];
   const browserKeys = browsers.data?.browserKeys ?? [];
-  const isUnused = isPairing && browserKeys.every(({ id }) => code.pairedIds.includes(id));
+  // Remember the use, since the phone may be removed again.
+  if (isPairing && !code.isUsed && findLastPairing(browserKeys) > code.lastPairedAt) {
+    setCode({ ...code, isUsed: true });
+  }
   return (
     <>
       <Card title="Your phone">
         <PhoneAccess onCode={setCode} />
-        {isUnused && <PairingCode code={code} />}
+        {isPairing && !code.isUsed && <PairingCode code={code} />}
       </Card>
       <Card title="Paired browsers">
         <Failure what="browsers" {...browsers} />
@@ -49,6 +56,7 @@ export function Devices() {
           <Browser
             key={browser.id}
             browser={browser}
+            isCurrent={browser.id === browsers.data?.current}
             hasPush={pushIds.includes(browser.id)}
             onChange={browsers.reload}
           />
@@ -56,6 +64,10 @@ export function Devices() {
       </Card>
     </>
   );
+}
+
+function findLastPairing(browserKeys: readonly BrowserKeyInfo[]): number {
+  return Math.max(0, ...browserKeys.map(({ createdAt }) => createdAt));
 }
 
 function readAddresses() {
@@ -77,14 +89,17 @@ function PhoneAccess({ onCode }: { onCode: (code: Code | undefined) => void }) {
     if (usesTailscale) await api.call('PUT /api/tailscale').finally(() => loadSettings());
     const { browserKeys } = await api.call('GET /api/browser-keys');
     const code = await api.call('POST /api/browser-keys/phone-codes');
-    onCode({ ...code, pairedIds: browserKeys.map(({ id }) => id) });
+    onCode({ ...code, lastPairedAt: findLastPairing(browserKeys) });
   };
   const turnOff = async (): Promise<void> => {
     onCode(undefined);
-    await (usesTailscale
-      ? api.call('DELETE /api/tailscale').finally(() => loadSettings())
-      : saveSettings({ 'public-url': loopbackUrls.length === 0 ? null : loopbackUrls }));
+    if (usesTailscale) await api.call('DELETE /api/tailscale').finally(() => loadSettings());
+    if (urls.every((each) => each === tailscale?.url)) return;
+    await saveSettings({ 'public-url': loopbackUrls.length === 0 ? null : loopbackUrls });
   };
+  const addresses = visible(formatList(urls));
+  const text = `Every phone and browser at ${addresses} is signed out, and has to be paired again.`;
+  const ask = (): void => saving.confirm('Turn off', text, turnOff);
   const canPair = url !== undefined || usesTailscale;
   const pairButton = () =>
     canPair && (
@@ -101,7 +116,7 @@ function PhoneAccess({ onCode }: { onCode: (code: Code | undefined) => void }) {
     <>
       <Row
         label="Answer from anywhere"
-        saving={{ ...saving, isBusy, alert, message: undefined }}
+        saving={{ ...saving, isBusy, alert, message: undefined, dialog: undefined }}
         control={pairButton}
       >
         {url !== undefined && 'A paired phone can read and answer, but can’t change settings.'}
@@ -137,12 +152,12 @@ function PhoneAccess({ onCode }: { onCode: (code: Code | undefined) => void }) {
           label="Phone access"
           saving={saving}
           control={() => (
-            <Button disabledReason={offlineReason()} onClick={() => saving.save(turnOff)}>
-              Turn off
+            <Button disabledReason={offlineReason()} onClick={ask}>
+              Turn off…
             </Button>
           )}
         >
-          Phones reach aepkit at <code>{visible(url)}</code>
+          Phones reach aepkit at <code>{addresses}</code>
         </Row>
       )}
     </>
@@ -175,17 +190,20 @@ function PairingCode({ code: { address, expiresAt } }: { code: Code }) {
 
 interface BrowserProps {
   readonly browser: BrowserKeyInfo;
+  readonly isCurrent: boolean;
   readonly hasPush: boolean;
   readonly onChange: () => Promise<void>;
 }
 
-function Browser({ browser, hasPush, onChange }: BrowserProps) {
+function Browser({ browser, isCurrent, hasPush, onChange }: BrowserProps) {
   const { id, name, origin, createdAt, usedAt } = browser;
   const saving = useSaving();
-  const remove = () => api.call('DELETE /api/browser-keys/{id}', { id }).then(onChange);
+  const revoke = () => api.call('DELETE /api/browser-keys/{id}', { id }).then(onChange);
+  const text = `This signs you out. To pair this browser again, run ${aep.value} open.`;
+  const remove = () => (isCurrent ? saving.confirm('Remove', text, revoke) : saving.save(revoke));
   const control = () => (
     <fieldset class="inline" {...disabledProps(offlineReason())}>
-      <Button variant="ghost" label={`Remove ${visible(name)}`} onClick={() => saving.save(remove)}>
+      <Button variant="ghost" label={`Remove ${visible(name)}`} onClick={remove}>
         Remove
       </Button>
       {hasPush && (
@@ -197,6 +215,7 @@ function Browser({ browser, hasPush, onChange }: BrowserProps) {
   );
   return (
     <Row label={visible(name)} saving={saving} control={control}>
+      {isCurrent && <b>This browser · </b>}
       {visible(origin)} · paired {formatDate(createdAt, minute.value)} · signed in{' '}
       {formatAgo(usedAt, minute.value)}
       {hasPush && ' · notifications on'}

@@ -3,6 +3,7 @@ import { CodedError } from '@aepkit/utils';
 import { useState } from 'preact/hooks';
 
 import { offlineReason } from '../../data/live.js';
+import { loadNotices, notices } from '../../data/notices.js';
 import { changePreferences, preferences } from '../../data/preferences.js';
 import { api } from '../../data/source.js';
 import {
@@ -96,6 +97,8 @@ const DELAYS = [
 /** Sends a test notification, and rejects if it couldn't be delivered. */
 export async function sendTest(channel: string): Promise<void> {
   const { results } = await api.call('POST /api/notifications/test', { channel });
+  // A test that gets through clears its channel's notice.
+  void loadNotices();
   const problem =
     results.length === 0
       ? 'this channel is off'
@@ -201,6 +204,7 @@ function ChannelRow({ channel }: { channel: Channel }) {
   const saving = useSaving();
   const [isOpen, setOpen] = useState(false);
   const isOn = (findSetting(fields[0]?.setting ?? '')?.origin ?? 'default') !== 'default';
+  const hasFailed = notices.value.some((notice) => notice.id === `notify-failed-${id}`);
   const test = (): void => saving.save(() => sendTest(id), 'Test sent');
   const turnOff = (): void =>
     saving.save(() =>
@@ -225,7 +229,7 @@ function ChannelRow({ channel }: { channel: Channel }) {
   return (
     <>
       <Row label={title} saving={saving} control={control}>
-        {isOn && 'On'}
+        {isOn && (hasFailed ? <span class="bad">The last notification failed</span> : 'On')}
       </Row>
       {isOpen && <ChannelDialog channel={channel} onSaved={test} onClose={() => setOpen(false)} />}
     </>

@@ -4,11 +4,14 @@ import type { ComponentChildren } from 'preact';
 import { useEffect, useId, useRef, useState } from 'preact/hooks';
 
 import { offlineReason } from '../../data/live.js';
+import { showNotice } from '../../data/notices.js';
+import { asErrorResponse, errorText } from '../../data/source.js';
 import { useFlash } from '../../lib/hooks.js';
 import { readQuery } from '../../lib/route.js';
 import { classes } from '../../lib/utils.js';
 import { useAction } from '../../ui/action.js';
-import { Segmented } from '../../ui/button.js';
+import { Button, Segmented } from '../../ui/button.js';
+import { Dialog } from '../../ui/dialog.js';
 import { Icon } from '../../ui/icon.js';
 import * as icons from '../../ui/icons.js';
 import { findSetting, saveSettings } from './values.js';
@@ -65,7 +68,30 @@ export function useSaving() {
   /** `done` is shown for a moment after success. */
   const save = (work: () => Promise<unknown>, done = 'Saved'): void =>
     run(() => work().then(() => flash(done)));
-  return { save, isBusy, alert, message };
+
+  const [dialog, setDialog] = useState<ComponentChildren>();
+  /** Like `save`, but asks first. `action` is the label of the button that confirms. */
+  const confirm = (
+    action: string,
+    question: ComponentChildren,
+    ...args: Parameters<typeof save>
+  ) => {
+    const onClick = (): void => {
+      setDialog(undefined);
+      save(...args);
+    };
+    const button = (
+      <Button variant="primary" onClick={onClick}>
+        {action}
+      </Button>
+    );
+    setDialog(
+      <Dialog title={`${action}?`} actions={button} onClose={() => setDialog(undefined)}>
+        <p>{question}</p>
+      </Dialog>,
+    );
+  };
+  return { save, confirm, dialog, isBusy, alert, message };
 }
 
 export function Row(
@@ -83,6 +109,7 @@ export function Row(
           {children}
         </p>
         {saving?.alert}
+        {saving?.dialog}
       </div>
       <span class="with-icon small good" role="status">
         {saving?.message && [<Icon svg={icons.check} />, saving.message]}
@@ -182,6 +209,13 @@ export function SettingField({
 }: SettingProps & { placeholder?: string }) {
   const saving = useSaving();
   const [draft, setDraft] = useState<string>();
+  // Leaving the tab saves the field, and takes the row's alert with it.
+  const lastSave = useRef<Promise<void>>(undefined);
+  useEffect(() => {
+    const report = (error: unknown): void =>
+      showNotice({ id: setting, text: `“${row.label}” wasn’t changed.`, remedy: errorText(error) });
+    return () => void lastSave.current?.catch(report);
+  }, [setting, row.label]);
   const state = findSetting(setting);
   if (state === undefined) return null;
 
@@ -190,17 +224,20 @@ export function SettingField({
   const save = (event: Event): void => {
     event.preventDefault();
     if (draft === undefined) return;
-    saving.save(() =>
-      saveSettings({ [setting]: parseValue(draft, state) })
+    saving.save(() => {
+      lastSave.current = saveSettings({ [setting]: parseValue(draft, state) })
         .catch((error: unknown) => {
+          // A refused value would look as if it applied.
+          if (asErrorResponse(error) !== undefined) setDraft(undefined);
           // The error refers to the setting by its internal name, which this row doesn't show.
           if (error instanceof Error) {
             error.message = error.message.replace(`${setting} must`, 'this must');
           }
           throw error;
         })
-        .then(() => setDraft(undefined)),
-    );
+        .then(() => setDraft(undefined));
+      return lastSave.current;
+    });
   };
   const control = (aria: AriaProps) => (
     <form class={classes('field', isNumber ? 'short' : 'long')} onSubmit={save}>
@@ -231,9 +268,13 @@ function formatValue({ value }: SettingState): string {
 }
 
 /** Passes invalid numbers through as text, so that the monitor reports the validation error. */
-function parseValue(draft: string, { value }: SettingState): SettingState['value'] {
+function parseValue(draft: string, { value, unit = '' }: SettingState): SettingState['value'] {
   const text = draft.trim();
   if (text === '') return null;
   if (Array.isArray(value)) return text.split(',').map((item) => item.trim());
-  return typeof value === 'number' && Number.isFinite(Number(text)) ? Number(text) : text;
+  if (typeof value !== 'number') return text;
+  const [, digits, suffix = ''] = /^([\d.]+)\s*([a-z]+)$/.exec(text.toLowerCase()) ?? [];
+  const hasUnit = [suffix, `${suffix}s`].includes(unit.toLowerCase()) && suffix.length > 1;
+  const number = Number(hasUnit ? digits : text);
+  return Number.isFinite(number) ? number : text;
 }
