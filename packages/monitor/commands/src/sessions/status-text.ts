@@ -16,6 +16,7 @@ import {
   toPlainText,
 } from '@aepkit/model/activity';
 import type { Limits, Session } from '@aepkit/model/api';
+import { toMarkedString } from '@aepkit/model/preview';
 import { formatCount } from '@aepkit/utils';
 
 import type { MonitorContext } from '../context.js';
@@ -133,7 +134,7 @@ function describeSession(session: Session, now: number, limits: Limits): string 
 
 function describeRequest({ asks, folder }: Session): string {
   const { verb, object } = describeWant(asks ?? { kind: 'other', tool: null });
-  const text = shortenPaths(asks?.text ?? '', folder);
+  const text = toMarkedString(shortenPaths(asks?.text ?? '', folder));
   if (object !== '') return `${verb} ${text || object}`;
   return text === '' ? verb : `${verb} · ${text}`;
 }

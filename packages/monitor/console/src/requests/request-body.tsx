@@ -11,7 +11,7 @@ import { team } from '../data/senders.js';
 import type { Payload } from '../data/source.js';
 import { classes } from '../lib/utils.js';
 import { useAction } from '../ui/action.js';
-import { OnCard } from '../ui/marked-text.js';
+import { MarkedText, OnCard } from '../ui/marked-text.js';
 import { Boundary } from '../ui/states.js';
 import { CardContext } from './actions.js';
 import { AgentRequest } from './agent-request.js';
@@ -25,7 +25,7 @@ import { findFileVerb, getCardTitle, mayDecide, usePreview } from './use-preview
 interface RequestBodyProps {
   readonly slot: Slot;
   /** Renders the header. On Now, the session's row takes its place. */
-  readonly header?: (title: string) => ComponentChildren;
+  readonly header?: (title: ComponentChildren) => ComponentChildren;
   /** Adds the agent's last message and command, for a card outside its conversation. */
   readonly hasContext?: boolean;
   /** Called with `create`, `replace` or `delete` once the preview reveals the file operation. */
@@ -69,7 +69,9 @@ function Body({ slot, header, hasContext = false, onVerb, children }: RequestBod
   const showsContext = hasContext && reason?.rule !== 'failures';
   return (
     <OnCard value>
-      {header?.(reason ? describeGuardrail(reason) : getCardTitle(request, preview))}
+      {header?.(
+        <MarkedText text={reason ? describeGuardrail(reason) : getCardTitle(request, preview)} />,
+      )}
       <div class={classes('request-body', showsContext && 'has-context')} {...guard.props}>
         {showsContext && <RequestContext request={request} />}
         <fieldset class="request-form stack" disabled={!canSend(request) || result !== undefined}>

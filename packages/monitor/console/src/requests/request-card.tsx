@@ -2,6 +2,7 @@
 import './request.css';
 
 import type { Session } from '@aepkit/model/api';
+import type { ComponentChildren } from 'preact';
 
 import { now } from '../data/live.js';
 import { formatAge, visible } from '../lib/format.js';
@@ -24,7 +25,7 @@ function formatWaitTime({ request }: Slot, prefix = ''): string {
 }
 
 export function RequestCard({ slot }: { slot: Slot }) {
-  const header = (title: string) => (
+  const header = (title: ComponentChildren) => (
     <header class="inline">
       <StateMark state="needs-you" />
       <h2>{title}</h2>
@@ -46,7 +47,7 @@ interface RequestSheetProps {
 
 export function RequestSheet({ slot, session, onClose }: RequestSheetProps) {
   const { name, sessionId } = slot.request;
-  const header = (title: string) => (
+  const header = (title: ComponentChildren) => (
     <header class="inline">
       <StateMark state="needs-you" />
       <div>

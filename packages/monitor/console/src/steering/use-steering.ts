@@ -55,7 +55,8 @@ export function describeLeftover({ agent }: Session): string | undefined {
 
 export function describeStop(session: Session, abilities: Abilities): string {
   const consequences = 'Changed files stay as they are, and the session stays open.';
-  if (waitsForCall(session, abilities)) return `The running call finishes first. ${consequences}`;
+  const first = session.state === 'asks-you' ? 'Answer its request' : 'The running call finishes';
+  if (waitsForCall(session, abilities)) return `${first} first. ${consequences}`;
   if (session.phase?.name === 'paused') return consequences;
   const leftover = session.lastCommand?.outcome === 'running' && describeLeftover(session);
   if (leftover) return `${leftover} ${consequences}`;

@@ -96,6 +96,15 @@ function decisions({ writes }: FakeMonitor): unknown[] {
 
 describe('a permission request', () => {
   it.for([
+    ['https://\u0430pple.example', 1],
+    ['https://apple.example', 0],
+  ] as const)('for %s has %i marked characters in its heading', async ([url, count]) => {
+    await ask({ tool: 'WebFetch', text: url, command: url });
+    const heading = screen.getByText('Wants to open').parentElement;
+    expect(heading?.querySelectorAll('.suspicious')).toHaveLength(count);
+  });
+
+  it.for([
     ['Allow', 'allow'],
     ['Deny', 'deny'],
   ] as const)('%s decides the request of its own card', async ([label, option], { monitor }) => {

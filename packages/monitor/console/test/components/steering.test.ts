@@ -190,6 +190,11 @@ describe('in the conversation', () => {
     ['now', inPhase('cancelling'), 'Stopping…'],
     ['after-call', inPhase('cancelling'), 'Stops before its next tool call'],
     ['after-call', { ...inPhase('cancelling'), doing: RUNNING_CALL }, 'Stops when make finishes'],
+    [
+      'after-call',
+      { ...inPhase('cancelling'), doing: RUNNING_CALL, state: 'asks-you' },
+      'To let it stop, answer its request first',
+    ],
   ] as const)(
     'an agent that stops %s, given %j, is shown as "%s"',
     async ([stop, state, text], { monitor }) => {

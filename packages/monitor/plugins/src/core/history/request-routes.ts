@@ -130,7 +130,7 @@ async function viewSessionRequest(
     ...viewRequest(row),
     askedAt: Math.min(row.askedAt, await readFirstAskedAt(history, stored)),
     failedBefore: row.outcome === 'open' ? await findFailureBefore(history, row) : null,
-    disabledReason: await findDisabledReason(row, session, hub),
+    disabledReason: await findDisabledReason(row, session, caller, hub),
     agent: session?.agent,
     session: session?.session,
     name: session?.name,
@@ -144,9 +144,13 @@ async function viewSessionRequest(
 async function findDisabledReason(
   { outcome, respondVia }: StoredRow<'requests'>,
   session: Parameters<typeof explainUnreachable>[1] | undefined,
+  { authenticated, scopes }: Principal,
   hub: Hub | undefined,
 ): Promise<string | undefined> {
   if (outcome !== 'open' || respondVia !== 'control') return undefined;
+  if (authenticated && !scopes.has('control')) {
+    return 'Your access is read-only. Answering needs a token with the control scope.';
+  }
   return hub && session && (await explainUnreachable(hub, session));
 }
 

@@ -66,6 +66,7 @@ function describePhase(session: Session, abilities: Abilities | undefined): Comp
     return <span class="bad">The stop wasn’t confirmed. Check the terminal.</span>;
   }
   if (abilities?.stop !== 'after-call') return 'Stopping…';
+  if (session.state === 'asks-you') return 'To let it stop, answer its request first';
   if (doing === null) return 'Stops before its next tool call';
   return (
     <>

@@ -356,6 +356,15 @@ describe('an open request', () => {
     expect(await reasons()).toEqual([expect.stringContaining("isn't connected")]);
   });
 
+  it('is disabled for a caller who may only observe', async () => {
+    const { ask, list } = await start();
+    await ask(CONTROL);
+    const [observed] = (await list('', { scopes: ['observe'] })).requests;
+    const [controlled] = (await list('', { scopes: ['observe', 'control'] })).requests;
+    expect(observed?.disabledReason).toContain('read-only');
+    expect(controlled).not.toHaveProperty('disabledReason');
+  });
+
   it('is disabled if its agent has no token', async () => {
     const { ask, list } = await start({ hasToken: false });
     await ask(CONTROL);
