@@ -15,7 +15,12 @@ const form = document.forms.message;
 
 form.onsubmit = (event) => {
   event.preventDefault();
-  attempt(form.Send, () => chat.send(form.text.value).then(() => form.reset()));
+  const text = form.text.value;
+  attempt(form.Send, async () => {
+    await chat.send(text);
+    // Keep whatever was typed during the send.
+    if (form.text.value.startsWith(text)) form.text.value = form.text.value.slice(text.length);
+  });
 };
 form.Stop.onclick = () => attempt(form.Stop, chat.stop);
 find('#delete').onclick = ({ target }) => {
