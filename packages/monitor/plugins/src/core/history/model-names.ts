@@ -66,7 +66,7 @@ interface ParsedName {
 
 /**
  * Returns the newest listed model of the same family, such as `claude-opus-5-5` for
- * `claude-opus-5-6`. A new family gets the newest model of its series.
+ * `claude-opus-5-6`. A new family has no relative: prices within a series differ a hundredfold.
  */
 export function findRelative(model: string, listedModels: readonly string[]): string | undefined {
   const target = parseName(model);
@@ -75,7 +75,7 @@ export function findRelative(model: string, listedModels: readonly string[]): st
     .flatMap((name) => parseName(name) ?? [])
     .filter(({ series }) => series === target.series)
     .sort((a, b) => b.version - a.version);
-  return (newestFirst.find(({ family }) => family === target.family) ?? newestFirst[0])?.name;
+  return newestFirst.find(({ family }) => family === target.family)?.name;
 }
 
 function parseName(name: string): ParsedName | undefined {

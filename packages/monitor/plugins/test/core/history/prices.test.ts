@@ -142,7 +142,6 @@ it.each([
   ['gpt-9.3-astra', 'gpt-6-astra'],
   ['openai/gpt-9.2-sol-high', 'gpt-6.1-sol'],
   ['gpt-9-mini', 'gpt-5.4-mini'],
-  ['gpt-9-unheard-of', 'gpt-6.1-sol'],
   ['gemini-9-flash-lite-preview-09-2029', 'gemini-3.5-flash-lite'],
   ['grok-9', 'grok-4.7'],
   ['kimi-k9', 'kimi-k3'],
@@ -154,9 +153,10 @@ it.each([
   expect(listPrices({ ...REQUEST, model })).toEqual({ ...listed, pricedLike: relative });
 });
 
-it("an own price is no guess, and a model of no known series doesn't get one", async () => {
+it("an own price is no guess, and a model of no known family doesn't get one", async () => {
   const estimate = await createPrices(['claude-opus-9 input=10 output=10'])();
   expect(estimate({ ...REQUEST, model: 'claude-opus-9' })).toEqual({ usd: 1 });
+  expect(estimate({ ...REQUEST, model: 'claude-unheard-5' })).toBeUndefined();
   expect(estimate({ ...REQUEST, model: 'acme-9' })).toBeUndefined();
   expect(estimate({ ...REQUEST, model: 'ollama/gpt-oss-900b' })).toBeUndefined();
 });

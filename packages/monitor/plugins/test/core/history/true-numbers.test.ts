@@ -4,6 +4,7 @@ import { type Client, createClient } from '@aepkit/model/api/client';
 import { buildWire } from '@aepkit/testkit';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 
+import { checkUsage } from '../../../src/core/history/doctor.js';
 import { ndjson, post, startHistory } from '../support.js';
 
 const HOUR_MS = 3_600_000;
@@ -103,4 +104,15 @@ it('a session from the future does not stay at the top of the list', async () =>
   expect(session.clockAheadMs).toBeGreaterThan(8759 * HOUR_MS);
   const { sessions } = await api.call('GET /api/sessions', { until: now + HOUR_MS });
   expect(sessions.map((each) => each.sessionId)).toContain(sessionId);
+});
+
+it('the doctor names the agents without tokens, and the models without a price', async () => {
+  const { authorization = '' } = await monitor.authorize('owner-file');
+  const context = { monitor: { url: monitor.url, token: authorization.slice('Bearer '.length) } };
+  const models = ['claude-unheard-5', 'claude-haiku-4-5'].map((model) => ({ model, input: 9 }));
+  await sendTurn('unpriced', [{ type: 'x.a.run.usage', data: { models } }]);
+  await sendTurn('uncounted', [{ type: 'run.finished' }]);
+  const findings = JSON.stringify(await Array.fromAsync(checkUsage(context as never)));
+  expect(findings).toMatch(/reported no tokens.*no price: .*claude-unheard-5/);
+  expect(findings).not.toContain('haiku');
 });
