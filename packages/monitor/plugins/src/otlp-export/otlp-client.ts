@@ -15,7 +15,9 @@ import type { ExportSettings } from './settings.js';
 const TIMEOUT_MS = 30_000;
 const MAX_RESPONSE_BYTES = 65_536;
 const MAX_REASON_CHARS = 200;
-/** If this many individual items get a 400 before any succeeds, they may not be the problem. */
+/** Statuses that one item can cause. The Collector responds to a permanent error with 500. */
+const ITEM_STATUSES = new Set([400, 413, 422, 500]);
+/** If this many individual items are rejected in a row, they may not be the problem. */
 const MAX_REJECTED_IN_A_ROW = 32;
 
 const ADVICE: Readonly<Record<number, string>> = {
@@ -80,25 +82,32 @@ export class OtlpClient {
     const parts = items.length === 0 ? [] : [items];
     const rejections: ExportResult[] = [];
     let hasAccepted = false;
+    let rejectedInARow = 0;
     for (let part = parts.pop(); part !== undefined; part = parts.pop()) {
       const result = await this.#post(encode(part, 'protobuf'));
       const { status } = result;
       if (status < 300) {
         hasAccepted = true;
+        rejectedInARow = 0;
         this.#recordResult(part.length, result);
-      } else if (status !== 400 && status !== 413) {
+      } else if (!ITEM_STATUSES.has(status)) {
         throw new ReceiverError(result);
       } else if (part.length > 1) {
         const middle = Math.floor(part.length / 2);
         parts.push(part.slice(middle), part.slice(0, middle));
       } else {
         rejections.push(result);
-        const shouldProbe = parts.length === 0 || rejections.length >= MAX_REJECTED_IN_A_ROW;
-        if (status !== 400 || !shouldProbe || hasAccepted) continue;
+        rejectedInARow += 1;
+        const isStreak = rejectedInARow >= MAX_REJECTED_IN_A_ROW;
+        if (status === 413 || (parts.length > 0 && !isStreak)) continue;
+        // A 500 may also be an outage, so it only counts against an item while others get through.
+        if (status === 500 && (!hasAccepted || isStreak)) throw new ReceiverError(result);
         // An empty request distinguishes bad items, which must not block the export forever, from a
         // receiver that rejects everything, for example over a missing header.
-        hasAccepted = (await this.#post(encode([], 'protobuf'))).status < 300;
-        if (!hasAccepted) throw new ReceiverError(result);
+        const probe = await this.#post(encode([], 'protobuf'));
+        if (probe.status >= 300 && (status === 500 || !hasAccepted))
+          throw new ReceiverError(result);
+        rejectedInARow = 0;
       }
     }
     for (const result of rejections) this.#recordResult(1, { ...result, rejected: 1 });
