@@ -38,6 +38,8 @@ export interface AdapterEntry {
   readonly name: string;
   /** Other agents whose hooks this one also runs. Requires an `isCaller` export. */
   readonly runsHooksOf?: readonly string[];
+  /** Set if the agent passes the same timestamp to every hook that it runs for a call. */
+  readonly stampsCalls?: true;
   readonly load: () => Promise<Agent>;
   readonly loadTranscript?: () => Promise<{ readonly transcript: TranscriptFormat }>;
 }
@@ -56,6 +58,7 @@ export const ADAPTERS: readonly AdapterEntry[] = [
   },
   {
     name: 'gemini-cli',
+    stampsCalls: true,
     load: () => import('./gemini-cli/index.js'),
     loadTranscript: () => import('./gemini-cli/transcript.js'),
   },
@@ -82,6 +85,7 @@ export const ADAPTERS: readonly AdapterEntry[] = [
   },
   {
     name: 'qwen-code',
+    stampsCalls: true,
     load: () => import('./qwen-code/index.js'),
     loadTranscript: () => import('./qwen-code/transcript.js'),
   },
