@@ -244,6 +244,11 @@ export class HookAdapter {
     return (this.#sessions.get(session)?.openCalls().length ?? 0) > 0;
   }
 
+  /** @internal Returns a report on earlier calls with their stored ids, in case those repeat. */
+  withStoredCallIds(record: HookRecord): HookRecord {
+    return this.#getOrCreateSession(record.session).callIds.assign(record, undefined);
+  }
+
   /** @internal Returns the digests of a placed record's commands, by their calls' stored ids. */
   commandDigests({
     session,

@@ -74,7 +74,7 @@ export async function storeUnreported(
   );
   const newEvents: AepEvent[] = [];
   const seenIds = new Set<string>();
-  for await (const event of toEvents(deps, adapter, { steps: currentSteps, levels })) {
+  for await (const event of toEvents(deps, adapter, { steps: currentSteps, session, levels })) {
     if (event.session !== session) continue;
     if (seenIds.has(event.id) || (await deps.history.has(undefined, event.id))) continue;
     seenIds.add(event.id);
@@ -105,16 +105,30 @@ async function learnSecrets(
 
 /** Skips steps that the adapter rejects. */
 async function* toEvents(
-  { readStep }: TranscriptDeps,
+  { readStep, hookIngest }: TranscriptDeps,
   adapter: HookAdapter,
-  { steps, levels }: { readonly steps: readonly TranscriptStep[] } & Pick<SavedSession, 'levels'>,
+  {
+    steps,
+    session,
+    levels,
+  }: { readonly steps: readonly TranscriptStep[] } & Pick<SavedSession, 'session' | 'levels'>,
 ): AsyncGenerator<AepEvent> {
   const slices = new Slices();
   for (const step of steps) {
     await slices.next();
     const idempotencyKey = toStepIdempotencyKey(adapter.agent, step.id);
     try {
-      const record = await readStep(step, adapter, { ...levels, idempotencyKey });
+      let record = await readStep(step, adapter, { ...levels, idempotencyKey });
+      // Only the live adapter has seen the calls, so only it can tell apart those that share an id.
+      if (
+        record.session === session &&
+        record.events.some(({ data }) => data?.tool !== undefined)
+      ) {
+        await hookIngest.add(record, (live) => {
+          record = live.withStoredCallIds(record);
+          return [];
+        });
+      }
       for (const { event } of adapter.place(record)) yield event;
     } catch (error) {
       if (!(error instanceof AdapterError)) throw error;
