@@ -94,9 +94,11 @@ export const adapter: AdapterDefinition = defineAdapter({
 function mapToolResult(call: HookCall): HookEvent {
   const tool = commonTool(call);
   const result = ownString(call.object('tool_result'), 'text_result_for_llm');
-  const message = commandError(result);
+  const type = ownString(call.object('tool_result'), 'result_type');
+  const message = type === 'failure' ? (result ?? '') : commandError(result);
+  const status = type === 'success' ? undefined : 'unknown';
   return message === undefined
-    ? { type: 'tool.completed', tool, data: { result } }
+    ? { type: 'tool.completed', tool, data: { result, status } }
     : { type: 'tool.failed', tool, data: { error: { message } } };
 }
 

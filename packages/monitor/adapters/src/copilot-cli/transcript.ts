@@ -157,7 +157,8 @@ const READERS: Readonly<Record<string, DataReader>> = {
         : commandError(result);
     const call = ownString(data, 'toolCallId');
     const diffs = readDiffs(calls.inputOf(call), own(data, 'result'));
-    if (error === undefined) calls.endCall(call, 'completed', withDiffs(result, diffs));
+    const outcome = own(data, 'success') === true ? 'completed' : 'unknown';
+    if (error === undefined) calls.endCall(call, outcome, withDiffs(result, diffs));
     else calls.endCall(call, 'failed', error);
   },
   // In autopilot, the agent ends its work with a call instead of an answer.

@@ -1,5 +1,5 @@
 // Converts Gemini CLI's session files to the equivalent hook calls. A "record" is one message.
-import type { JsonValue } from '@aepkit/envelope';
+import type { JsonObject, JsonValue } from '@aepkit/envelope';
 import { BoundedMap, ignoreErrors, isObject, utf8Length } from '@aepkit/utils';
 
 import {
@@ -9,6 +9,7 @@ import {
   failureEvent,
   hasText,
   type HookEvent,
+  isNumbered,
   messageEvent,
   messageText,
   nameEvent,
@@ -50,8 +51,13 @@ const FOLDER =
   /(?:currently working in the directory: |\*\*Workspace Directories:\*\*\n {2}- )(\S.*)/;
 /** These notices mean that the preceding text wasn't the answer. */
 const INTERRUPTION_NOTICE = /^(?:Request cancelled|User cancelled|\[API Error)/;
-/** The agent sends this when a response is cut off. */
-const CONTINUE = /^System: Please continue\.$/;
+/** The agent sends these when a response is cut off, or repeats itself. */
+const CONTINUE = /^System: (?:Please continue\.$|Potential loop detected\. )/;
+const SUMMARY = /<state_snapshot>/;
+/** The statuses of a call that has yet to end. */
+const PENDING = ['validating', 'scheduled', 'awaiting_approval', 'executing'];
+/** Call ids from the agent itself contain the time, so they're unique despite their counter. */
+const TIMED_ID = /\d{13}/;
 const CANCELLED = /^(?:Request|User) cancelled/;
 const API_ERROR = /^\[(API Error.*)\]/s;
 /** Phrases that the model uses to announce its next action. */
@@ -77,6 +83,7 @@ export const transcript: TranscriptFormat = {
 class Reader implements TranscriptReader {
   /** Transcripts don't record the agent's version. */
   readonly version = undefined;
+  unknownValues = 0;
   /** In a subagent's file, the parent session. */
   readonly #parent: string | undefined;
   #session: string | undefined;
@@ -84,6 +91,10 @@ class Reader implements TranscriptReader {
   #startedAt = 0;
   #cwd: string | undefined;
   #run: string | undefined;
+  /** The user's latest prompt. It differs from `#run` once the agent has prompted itself. */
+  #prompt: string | undefined;
+  /** A compression reopens the session, then writes its summary and copies of what it keeps. */
+  #compression: 'none' | 'possible' | 'copying' = 'none';
   /** The agent's latest text, unless it has called a tool since. */
   #pendingAnswer: { readonly id: string; readonly time: number; readonly text: string } | undefined;
   /** The session's summary, held back until the first prompt. */
@@ -92,7 +103,9 @@ class Reader implements TranscriptReader {
   readonly #starts = new TurnStarts();
   /** Records by id. `counted` means that their usage has been reported too. */
   readonly #records = new BoundedMap<'seen' | 'counted'>(MAX_RECORDS);
-  readonly #calls = new BoundedMap<true>(MAX_RECORDS);
+  /** The latest call by its record and id. `name` is unique in the file. */
+  readonly #calls = new BoundedMap<{ name: string; endedAt?: number }>(MAX_RECORDS);
+  readonly #callIds = new BoundedMap<true>(MAX_RECORDS);
 
   constructor(path: string, cwd: string | undefined) {
     this.#parent = SUBAGENT_PATH.exec(path)?.[1];
@@ -107,14 +120,28 @@ class Reader implements TranscriptReader {
     if (!isObject(line)) return undefined;
     if (typeof line.sessionId === 'string') return this.#readHeader(line, line.sessionId);
     if (this.#session === undefined) return undefined;
-    if (!Object.keys(line).some((name) => name.startsWith('$'))) return this.#readRecord(line);
+    if (!Object.keys(line).some((name) => name.startsWith('$'))) {
+      return this.#isBookkeeping(line) ? [] : this.#readRecord(line);
+    }
+    this.#compression = own(line.$set, 'sessionId') === undefined ? 'none' : 'possible';
     if (typeof line.$rewindTo === 'string') return this.#rewindTo(line.$rewindTo);
     // Lines with an operator such as `$set` update the session. Resuming rewrites every message.
     return this.#readChanges(line.$set);
   }
 
+  #isBookkeeping({ type, content, model }: JsonObject): boolean {
+    if (this.#compression === 'possible' && SUMMARY.test(messageText(content) ?? '')) {
+      this.#compression = 'copying';
+    }
+    // The agent also puts words in the model's mouth, such as a note that it was interrupted.
+    const isMadeUp = type === 'gemini' && Array.isArray(content) && model === undefined;
+    return isMadeUp || this.#compression === 'copying';
+  }
+
   /** A rewind line has no timestamp of its own. */
   #rewindTo(record: string): readonly TranscriptStep[] {
+    // The agent itself rolls back a turn that fails or is halted.
+    if (this.#pendingAnswer === undefined && [this.#prompt, this.#run].includes(record)) return [];
     const time = this.#time;
     const rewind = this.#starts.rewindTo(record, time + 1);
     if (rewind === undefined) return [];
@@ -226,6 +253,7 @@ class Reader implements TranscriptReader {
       steps.push(this.#step('SessionStart', { ...parts, time: this.#startedAt || time }));
     }
     this.#run = id;
+    if (prompt !== undefined) this.#prompt = id;
     const start = this.#step('BeforeAgent', { id: `prompt ${id}`, time, members: { prompt } });
     return [...steps, start, ...this.#reportTitle()];
   }
@@ -247,7 +275,7 @@ class Reader implements TranscriptReader {
 
     const calls = objects(own(record, 'toolCalls'));
     const messageSteps = isNew ? this.#readMessages(record, id, time) : [];
-    return [...steps, ...messageSteps, ...calls.flatMap((call) => this.#readCall(call, time))];
+    return [...steps, ...messageSteps, ...calls.flatMap((call) => this.#readCall(call, id, time))];
   }
 
   /** Hooks omit the answer, so report a possible answer immediately. */
@@ -299,27 +327,53 @@ class Reader implements TranscriptReader {
     return [this.#step('Answer', { id: `answer ${id}`, time, event: usageEvent(AGENT, usage) })];
   }
 
-  #readCall(call: JsonValue, time: number): readonly TranscriptStep[] {
+  /** A call is written before it runs and again once it has ended, or else only then. */
+  #readCall(call: JsonValue, record: string, time: number): readonly TranscriptStep[] {
     const id = ownString(call, 'id');
-    const name = ownString(call, 'name');
+    const tool = { tool_name: ownString(call, 'name'), tool_input: own(call, 'args') ?? null };
+    if (id === undefined || tool.tool_name === undefined) return [];
+    const isPending = PENDING.includes(ownString(call, 'status') ?? '');
+    const callTime = ownTime(call) || time;
+    const known = this.#calls.get(`${record} ${id}`);
+    // If the model uses an id again, the new call overwrites the old one in its record.
+    const isNew = known === undefined || (isPending && callTime > (known.endedAt ?? Infinity));
+    if (!isNew && known.endedAt !== undefined) return [];
+
+    const newName = this.#callIds.has(id) ? `${id} ${record} ${callTime}` : id;
+    const name = isNew ? newName : known.name;
+    this.#callIds.set(id, true);
+    this.#calls.set(`${record} ${id}`, isPending ? { name } : { name, endedAt: callTime });
+
+    const isLocal = isNumbered(id) && !TIMED_ID.test(id);
+    const start = {
+      id: `call ${name}`,
+      time: known === undefined ? time : callTime,
+      members: tool,
+    };
+    const steps = isNew
+      ? [...this.#reportLastMessage(), { ...this.#step('BeforeTool', start), isLocal }]
+      : [];
+    const output = isPending ? undefined : this.#readOutput(call);
+    if (output === undefined) return steps;
+    const end = {
+      id: `result ${name}`,
+      time: callTime,
+      members: { ...tool, tool_response: output },
+    };
+    return [...steps, { ...this.#step('AfterTool', end), isLocal }];
+  }
+
+  /** A denied call has no result, nor does one with an unknown status. `AfterAgent` ends them. */
+  #readOutput(call: JsonValue): object | undefined {
     const status = ownString(call, 'status');
-    if (id === undefined || name === undefined || this.#calls.has(id)) return [];
-    this.#calls.set(id, true);
-    const messageSteps = this.#reportLastMessage();
-
-    const tool = { tool_name: name, tool_input: own(call, 'args') ?? null };
-    const start = this.#step('BeforeTool', { id: `call ${id}`, time, members: tool });
-    // A denied call has no result. `AfterAgent` ends it, as with hooks.
-    if (status === 'cancelled') return [...messageSteps, start];
-
     const [result] = [own(call, 'result')].flat();
     const response = own(own(result, 'functionResponse'), 'response');
-    const error =
-      status === 'error' ? { error: { message: ownString(response, 'error') ?? '' } } : {};
-    const output = { llmContent: own(response, 'output') ?? null, ...readDisplay(call), ...error };
-    const members = { ...tool, tool_response: output };
-    const end = { id: `result ${id}`, time: ownTime(call) || time, members };
-    return [...messageSteps, start, this.#step('AfterTool', end)];
+    const output = { llmContent: own(response, 'output') ?? null, ...readDisplay(call) };
+    if (status === 'success') return output;
+    if (status === 'error')
+      return { ...output, error: { message: ownString(response, 'error') ?? '' } };
+    if (status !== 'cancelled') this.unknownValues += 1;
+    return undefined;
   }
 
   #step(hook: string, parts: StepParts): TranscriptStep {

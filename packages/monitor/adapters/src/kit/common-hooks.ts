@@ -1,3 +1,4 @@
+import { UNREPORTED } from '@aepkit/model/activity/vendor-events';
 import { findMcpError } from '@aepkit/utils';
 
 import type { AdapterSpec, HookMapping } from './adapter-spec.js';
@@ -64,7 +65,11 @@ export function commonSpec(agent: string): CommonSpec {
       UserPromptSubmit: (call) => promptEvent(call.text('prompt')),
       Stop: (call) => ({ ...stopEvent(call), endsCalls: true }),
       StopFailure: (call) => failureEvent(call.text('error_details'), call.token('error')),
-      Interrupt: () => ({ type: 'run.cancelled', data: {} }),
+      Interrupt: (call) => ({
+        type: 'run.cancelled',
+        subject: call.flag('is_unknown') ? UNREPORTED : undefined,
+        data: {},
+      }),
       Rewind: (call) =>
         rewindEvent(agent, { since: call.count('since') ?? 0, until: call.count('until') ?? 0 }),
       BackgroundNotice: (call) => noticeEvent(call.text('summary')),

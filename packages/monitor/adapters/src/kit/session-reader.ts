@@ -114,6 +114,9 @@ export function sessionReader(
     get copies() {
       return earlierCopies + (currentSession?.calls.copies ?? 0);
     },
+    get unknownValues() {
+      return currentSession?.calls.unknownValues ?? 0;
+    },
     read(text) {
       try {
         const line = parsePayload(text) as JsonValue;

@@ -56,6 +56,9 @@ export function withRules(reader: TranscriptReader, adapter: AdapterDefinition):
     get copies() {
       return reader.copies ?? 0;
     },
+    get unknownValues() {
+      return reader.unknownValues ?? 0;
+    },
     subagents: () => reader.subagents?.(),
     read(line) {
       const steps = reader.read(line);

@@ -106,6 +106,8 @@ export interface TranscriptReader {
   readonly gauges?: Gauges | undefined;
   /** How many responses were skipped as copies from another session. */
   readonly copies?: number;
+  /** How many statuses the reader didn't know, in lines that it otherwise recognized. */
+  readonly unknownValues?: number;
   /** The agent version that wrote the latest line, if known. */
   readonly version: string | undefined;
 }
@@ -136,6 +138,8 @@ export interface TranscriptStep {
    * must be stable across reads, and across copies of the line in other files.
    */
   readonly id: string;
+  /** Set if other sessions can use the same `id` for other steps, as in `call call_0`. */
+  readonly isLocal?: boolean;
   /** Milliseconds since 1970. */
   readonly time: number;
   /** The payload that the hook would have sent, including the session, hook name and run. */

@@ -29,19 +29,24 @@ export function reportMessage(calls: SessionCalls, message: unknown): void {
   }
 }
 
-function reportResponse(calls: SessionCalls, message: unknown, id: string): void {
-  // An extension can make pi work without a prompt.
-  if (!calls.isWorking) calls.startTurn(id, undefined);
-  const usage = own(message, 'usage');
+/** Reports a response's usage, or that of an entry for a summary or for cache warming. */
+export function reportUsage(calls: SessionCalls, entry: unknown, id?: string): void {
+  const usage = own(entry, 'usage');
   const tokens = withCachedInput({
-    model: ownString(message, 'model'),
+    model: ownString(entry, 'model'),
     input: ownCount(usage, 'input'),
     output: ownCount(usage, 'output'),
     cacheRead: ownCount(usage, 'cacheRead'),
     cacheWrite: ownCount(usage, 'cacheWrite'),
     usd: ownNumber(own(usage, 'cost'), 'total'),
   });
-  calls.usage(id, tokens);
+  calls.usage(id ?? ownString(entry, 'id'), tokens);
+}
+
+function reportResponse(calls: SessionCalls, message: unknown, id: string): void {
+  // An extension can make pi work without a prompt.
+  if (!calls.isWorking) calls.startTurn(id, undefined);
+  reportUsage(calls, message, id);
 
   const content = own(message, 'content');
   calls.message({ id: `${id}.thinking`, kind: 'reasoning', text: thinkingText(content) });
@@ -56,7 +61,8 @@ function reportResponse(calls: SessionCalls, message: unknown, id: string): void
     calls.unfinished();
     calls.endTurn();
   } else if (tools.length === 0) {
-    calls.answered(messageText(content), reason);
+    if (reason === 'stop' || reason === 'length') calls.answered(messageText(content), reason);
+    else calls.unknownEnd();
     calls.endTurn();
   } else {
     for (const tool of tools) {

@@ -1,7 +1,7 @@
 import { abortable, after, backgroundTimers } from '@aepkit/utils';
 
 import { own, ownString, type PluginHost, type SessionCalls, STOP_REASON } from '../kit/index.js';
-import { reportMessage } from './messages.js';
+import { reportMessage, reportUsage } from './messages.js';
 
 /**
  * pi doesn't tell extensions whether it will retry after an error. By default it does so within 8
@@ -15,7 +15,7 @@ const NON_RETRYABLE_ERROR = /^4(?!08|29)\d\d\b/;
 export interface ExtensionContext {
   readonly cwd: string;
   readonly model?: { readonly id: string };
-  readonly sessionManager: { getSessionId(): string };
+  readonly sessionManager: { getSessionId(): string; getEntries?(): readonly unknown[] };
   /** Aborts when the turn is interrupted. Older versions of pi lack it. */
   readonly signal?: AbortSignal | undefined;
   /** Ends the turn. */
@@ -39,6 +39,16 @@ export function createPlugin(host: PluginHost): (pi: ExtensionApi) => Promise<vo
     let mayRetry = false;
     let cancelFailure: (() => void) | undefined;
     const currentCalls = (): SessionCalls | undefined => session?.calls.at(host.now());
+    let seenEntries = 0;
+    // No event announces the usage of cache warming, so look for new entries.
+    const reportEntries = ({ sessionManager }: ExtensionContext): void => {
+      const entries = sessionManager.getEntries?.() ?? [];
+      if (session?.id === sessionManager.getSessionId()) {
+        for (const entry of entries.slice(seenEntries))
+          reportUsage(session.calls.at(host.now()), entry);
+      }
+      seenEntries = entries.length;
+    };
     const on = (
       name: string,
       handler: (event: unknown, context: ExtensionContext) => unknown,
@@ -51,6 +61,7 @@ export function createPlugin(host: PluginHost): (pi: ExtensionApi) => Promise<vo
     on('message_end', (event, context) => {
       const { sessionManager, cwd, model } = context;
       latestContext = context;
+      reportEntries(context);
       const id = sessionManager.getSessionId();
       // A session starts with its first message, as pi's transcript does. Older versions of pi
       // change sessions without `session_shutdown`.
@@ -99,8 +110,9 @@ export function createPlugin(host: PluginHost): (pi: ExtensionApi) => Promise<vo
       currentCalls()?.report('PostCompact', { trigger: ownString(event, 'reason') }),
     );
 
-    on('session_shutdown', (event) => {
+    on('session_shutdown', (event, context) => {
       stopMessages();
+      reportEntries(context);
       cancelFailure?.();
       if (mayRetry) currentCalls()?.endTurn();
       // pi also sends this when it reloads its extensions. The session then continues.

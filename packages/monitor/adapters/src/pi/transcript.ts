@@ -10,7 +10,7 @@ import {
   type TranscriptFormat,
 } from '../kit/index.js';
 import { AGENT } from './adapter.js';
-import { reportMessage } from './messages.js';
+import { reportMessage, reportUsage } from './messages.js';
 
 const SESSION_ID_IN_PATH = /_([\da-f-]{36})\.jsonl$/;
 
@@ -43,6 +43,7 @@ function readLine(calls: SessionCalls, line: JsonValue, header: SessionHeader): 
   if (type === 'session_info') calls.at(time).named(ownString(line, 'name') ?? '');
   if (own(own(line, 'message'), 'role') === 'user') calls.at(time).branch(own(line, 'parentId'));
   if (type === 'message') reportEntry(calls.at(time), own(line, 'message'));
+  else reportUsage(calls.at(time), line);
   // The time serves as an id, so that two compactions after the same prompt both count.
   if (type === 'compaction') calls.at(time).report('PostCompact', {}, String(time));
   return true;

@@ -7,7 +7,6 @@ import {
   messageText,
   objects,
   own,
-  ownCount,
   ownString,
   ownTime,
   type SessionCalls,
@@ -17,13 +16,19 @@ import {
   type TranscriptFormat,
 } from '../kit/index.js';
 import { AGENT } from './adapter.js';
+import { readRequest, requestLogReader } from './requests.js';
 
-/** Qwen Code writes one file per session, which includes its subagents' usage. */
+/** Qwen Code writes one file per session. Its log of requests is either in there or beside it. */
 export const transcript: TranscriptFormat = {
   folders: ['projects', '$QWEN_RUNTIME_DIR/projects'],
-  files: /^[^/]+\/chats\/[^/]+\.jsonl$/,
+  files: /^[^/]+\/chats\/[^/]+\.(?:jsonl|telemetry\.json)$/,
   unsupportedFiles: /^[^/]+\/subagents\/.+\.jsonl$/,
-  createReader: () => sessionReader(AGENT, parseHeader, readLine),
+  createReader(path = '') {
+    if (path.endsWith('.json')) return requestLogReader();
+    const ids = [path.replace(/^.*[\\/]|\.jsonl$/g, '') + '.telemetry.json'];
+    const reader = sessionReader(AGENT, parseHeader, readLine);
+    return Object.assign(reader, { subagents: () => ({ folder: '.', ids }) });
+  },
 };
 
 function parseHeader(line: JsonValue): SessionHeader {
@@ -62,7 +67,7 @@ function readLine(calls: SessionCalls, line: JsonValue): boolean {
     case 'system':
       if (own(line, 'subtype') === 'rewind') calls.branch(own(line, 'parentUuid'));
       calls.named(ownString(own(line, 'systemPayload'), 'customTitle') ?? '');
-      readRequest(calls, id, own(own(line, 'systemPayload'), 'uiEvent'));
+      reportRequest(calls, id, line);
       return true;
     default:
       return false;
@@ -101,11 +106,13 @@ function readResult(calls: SessionCalls, result: unknown, details: unknown): voi
   const id = ownString(result, 'id');
   const response = own(result, 'response');
   const error = ownString(response, 'error');
-  if (ownString(details, 'status') === 'cancelled') {
+  const hasOutput = own(response, 'output') !== undefined;
+  const status = ownString(details, 'status') ?? (hasOutput ? 'success' : undefined);
+  if (status === 'cancelled') {
     calls.endCall(id, 'unfinished');
-  } else if (error === undefined) {
+  } else if (error === undefined && status !== 'error') {
     // Real hook calls put the output in `llmContent`.
-    calls.endCall(id, 'completed', {
+    calls.endCall(id, status === 'success' ? 'completed' : 'unknown', {
       llmContent: own(response, 'output') ?? null,
       ...readDisplay(details),
     });
@@ -114,24 +121,8 @@ function readResult(calls: SessionCalls, result: unknown, details: unknown): voi
   }
 }
 
-/** The agent logs every model request, including those made by subagents. */
-function readRequest(calls: SessionCalls, id: string, request: unknown): void {
-  const name = ownString(request, 'event.name');
-  // A subagent's error is reported as its call's result.
-  if (name === 'qwen-code.api_error' && own(request, 'subagent_name') === undefined) {
-    calls.errorLogged(ownString(request, 'error_message'), ownString(request, 'error_type'));
-  }
-  if (name !== 'qwen-code.api_response') return;
-  const input = ownCount(request, 'input_token_count');
-  // Providers differ in whether the output includes thoughts. The total always does.
-  const output = Math.max(
-    ownCount(request, 'output_token_count'),
-    ownCount(request, 'total_token_count') - input,
-  );
-  calls.usage(id, {
-    model: ownString(request, 'model'),
-    input,
-    output,
-    cacheRead: ownCount(request, 'cached_content_token_count'),
-  });
+function reportRequest(calls: SessionCalls, id: string, line: JsonValue): void {
+  const { tokens, error } = readRequest(line);
+  if (error !== undefined) calls.errorLogged(error.message, error.type);
+  if (tokens !== undefined) calls.usage(id, tokens);
 }

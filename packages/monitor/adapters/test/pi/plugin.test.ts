@@ -14,9 +14,10 @@ async function play(lines: readonly RecordedLine[]) {
   const handlers = new Map<string, Parameters<ExtensionApi['on']>[1]>();
   const prompts: string[] = [];
   const turn = new AbortController();
+  const entries: object[] = [{ id: 'resumed', usage: { input: 1 } }];
   const toContext = (context: JsonObject) => ({
     cwd: context.cwd as string,
-    sessionManager: { getSessionId: () => context.session as string },
+    sessionManager: { getSessionId: () => context.session as string, getEntries: () => entries },
     signal: turn.signal,
     abort: () => turn.abort(),
   });
@@ -33,6 +34,7 @@ async function play(lines: readonly RecordedLine[]) {
   });
   return {
     host,
+    entries,
     turn,
     startCall,
     emit: (name: string, event: object) => handlers.get(name)?.(event, toContext({ session: 's' })),
@@ -53,6 +55,14 @@ it('the extension turns what pi gave it into the recorded hook calls', async () 
     readRecording(new URL('../../recordings/pi/plugin.jsonl', import.meta.url)),
   );
   await expect(text).toMatchFileSnapshot('../../recordings/pi/sessions.jsonl');
+});
+
+it('the extension reports the usage in new entries, once', async () => {
+  const { entries, emit, sent } = await play([message('user')]);
+  entries.push({ type: 'usage', id: 'warm', usage: { cacheRead: 500 } });
+  await emit('message_end', { message: { role: 'user' } });
+  await emit('session_shutdown', {});
+  expect(sent.filter(({ hook }) => hook === 'Usage')).toMatchObject([{ payload: { input: 500 } }]);
 });
 
 const OVERLOADED = [

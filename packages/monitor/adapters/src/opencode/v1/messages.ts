@@ -115,10 +115,12 @@ export function endResponse(calls: SessionCalls, info: unknown, turn: TurnState)
   calls.usage(ownString(info, 'id'), readTokens(info, ownString(info, 'modelID')));
 
   const error = own(info, 'error');
-  const isAtLimit = ownString(info, 'finish') === 'length' || isLengthError(error);
+  const finish = ownString(info, 'finish') ?? 'stop';
+  const isAtLimit = finish === 'length' || isLengthError(error);
   if (isAtLimit && own(info, 'summary') !== true) calls.answered(turn.text, 'length');
   else if (error !== undefined) reportError(calls, error);
-  else if (ownString(info, 'finish') === 'tool-calls' || isEmpty(info, turn)) calls.unfinished();
+  else if (finish === 'tool-calls' || isEmpty(info, turn)) calls.unfinished();
+  else if (finish !== 'stop' && finish !== 'length') calls.unknownEnd();
   // `summary` marks a compaction summary, which isn't an answer to the user.
   else if (own(info, 'summary') !== true) calls.answered(turn.text);
   else if (ownString(info, 'parentID') === turn.compactCommand) calls.answered();

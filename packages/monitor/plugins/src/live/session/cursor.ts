@@ -22,9 +22,9 @@ export class Cursor {
     this.reader = format.createReader(path);
   }
 
-  /** False if the reader doesn't recognize most of the lines. */
+  /** False if the reader doesn't recognize most of the lines, or has met an unknown status. */
   get isRecognized(): boolean {
-    return this.#balance >= 0;
+    return this.#balance >= 0 && (this.reader.unknownValues ?? 0) === 0;
   }
 
   /** Returns the file's stats if it has changed. Resets the reader if the file is gone. */

@@ -28,7 +28,7 @@ import type { LeftOutReason } from '@aepkit/model/api';
 import { type Redactor, SessionSecrets } from '@aepkit/redaction';
 import { ownString, tryParseJson } from '@aepkit/utils';
 
-import { toStepIdempotencyKey } from '../ingest/step-ids.js';
+import { toLocalKey, toStepIdempotencyKey } from '../ingest/step-ids.js';
 import { isInProject } from '../projects/in-project.js';
 import {
   advanceCheckpoint,
@@ -241,7 +241,9 @@ class Conversion {
       return;
     }
     this.#charCount += line.length;
+    const { unknownValues } = this.#reader;
     const steps = this.#reader.read(line);
+    if (this.#reader.unknownValues !== unknownValues) this.#countUnknown(this.#reader.version);
     if (steps !== undefined) await this.#addSteps(steps, { isStored });
     else if (isJson(line)) this.#countUnknown(this.#reader.version);
     else this.#leaveOut('damaged');
@@ -320,8 +322,9 @@ class Conversion {
     const omitsDetails = isStored || this.#redaction.depth > 0;
     const records: HookRecord[] = [];
     try {
-      for (const { id, time, payload, events } of steps) {
-        const idempotencyKey = toStepIdempotencyKey(this.#adapter.agent, id);
+      for (const { id, isLocal, time, payload, events } of steps) {
+        const key = toStepIdempotencyKey(this.#adapter.agent, id);
+        const idempotencyKey = isLocal ? toLocalKey(key, ownString(payload, 'session_id')) : key;
         records.push(this.#adapter.read(payload, { idempotencyKey, time, events, omitsDetails }));
       }
     } catch (error) {

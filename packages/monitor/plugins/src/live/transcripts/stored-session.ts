@@ -5,7 +5,7 @@ import type { History, StoredEvent } from '@aepkit/history';
 import { plainType, type VendorName, vendorName, vendorType } from '@aepkit/model/activity';
 import { defined, ownString } from '@aepkit/utils';
 
-import { isImported } from '../ingest/step-ids.js';
+import { isImported, toLocalKey } from '../ingest/step-ids.js';
 import { toBoundary, toCallSignature, toMatchKey, toNumberedCallKey } from './match-keys.js';
 
 /** The maximum gap between a hook call and the matching transcript line. */
@@ -195,7 +195,7 @@ export class StoredSession {
   #needsTurn({ type, run }: AepEvent): boolean {
     const isKnown =
       run !== undefined && (this.#starts.has(run) || this.#reported.has(`run ${run}`));
-    return !isKnown && isTurnDetail(type);
+    return !isKnown && (isTurnDetail(type) || vendorName(type) === 'run.error');
   }
 
   #recordStart({ type, run, time }: AepEvent): void {
@@ -207,6 +207,10 @@ export class StoredSession {
     if (boundary !== undefined) this.#imported.set(boundary, timeMs(event.time));
     const callKey = toNumberedCallKey(event);
     if (callKey !== undefined) this.#importedCalls.set(callKey, event.id);
+    // A history can hold a local step's Event under the step's plain key.
+    if (event.type.startsWith('tool.') && ownString(event.data?.tool, 'call_id') === undefined) {
+      this.#equivalents.set(toLocalKey(event.id, this.#session), event.id);
+    }
     if (CORRECTIONS.has(event.type)) this.#endTimes.add(timeMs(event.time));
   }
 
@@ -265,6 +269,7 @@ export class StoredSession {
 
   #shouldSkip(event: AepEvent): boolean {
     const { id, type, run } = event;
+    if (this.#equivalents.has(id)) return true;
     // Codex and Gemini CLI have no hook for a failed turn, so add the error even if it has ended.
     if (vendorName(type) === 'run.error') return false;
     // For a session with hooks, the end comes from a hook or from its process exiting.

@@ -80,7 +80,11 @@ it('calls with numbered ids count once, even if an earlier version gave their st
   const start = (seconds: number, toolCallId: string) =>
     c.line(seconds, 'tool.execution_start', { toolCallId, toolName: 'bash' });
   const end = (seconds: number, toolCallId: string) =>
-    c.line(seconds, 'tool.execution_complete', { toolCallId, result: { content: 'ok' } });
+    c.line(seconds, 'tool.execution_complete', {
+      toolCallId,
+      success: true,
+      result: { content: 'ok' },
+    });
   const lines = [
     c.header,
     c.line(1, 'user.message', { content: 'Build.' }),

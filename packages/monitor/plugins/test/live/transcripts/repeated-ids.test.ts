@@ -1,12 +1,16 @@
 // Some models number their calls, and start again at 0.
+import type { AepEvent } from '@aepkit/envelope';
 import { expect, it } from 'vitest';
 
+import { toLocalKey, toStepIdempotencyKey } from '../../../src/live/ingest/step-ids.js';
+import { StoredSession } from '../../../src/live/transcripts/stored-session.js';
 import { hook, runImport, show, useImports, write, writeDatabase } from './imported-home.js';
 import {
   at,
   claude,
   codex,
   copilot,
+  gemini,
   type Lines,
   newId,
   opencode,
@@ -76,7 +80,11 @@ const AGENTS = {
           toolName: 'bash',
           arguments: { command },
         }),
-        s.line(seconds + 1, 'tool.execution_complete', { toolCallId, result: { content: 'ok' } }),
+        s.line(seconds + 1, 'tool.execution_complete', {
+          toolCallId,
+          success: true,
+          result: { content: 'ok' },
+        }),
       ],
     };
   },
@@ -221,4 +229,36 @@ it('an import of OpenCode keeps the calls of each response', async () => {
   writeDatabase(s.file, s.sql);
   await runImport();
   expect(await readCalls(s)).toBe('make, rm x, make');
+});
+
+it('every session of Gemini CLI keeps each call named call_0, however often it is written', async () => {
+  for (const s of [gemini(), gemini()]) {
+    const calls = ['make', 'ls'].map((command, i) => {
+      const call = {
+        id: 'call_0',
+        name: 'run_shell_command',
+        args: { command },
+        status: 'success',
+      };
+      return s.line(2 + i, 'gemini', '', { toolCalls: [call] });
+    });
+    write(s.file, s.header, s.line(1, 'user', 'Go'), calls, { $set: { messages: calls } });
+    await runImport();
+    expect(await readCalls(s)).toBe('make, ls');
+  }
+});
+
+it("a call that's stored under its step's plain key isn't imported again", async () => {
+  const [first, second] = ['call call_0', 'call call_1'].map((id) => toStepIdempotencyKey('a', id));
+  const toEvent = (id = '') =>
+    ({ id, agent: 'a', type: 'tool.requested', time: at(1) }) as AepEvent;
+  const history = {
+    events: () => [{ event: toEvent(first), offset: 1 }],
+    storedIds: () => [],
+    deletedPosition: () => undefined,
+  };
+  const stored = new StoredSession(history as never, 'a', 's');
+  await stored.refresh();
+  const events = [first, second].map((key) => toEvent(toLocalKey(key!, 's')));
+  expect(await stored.findNew(events, { adopt: false })).toEqual([events[1]]);
 });

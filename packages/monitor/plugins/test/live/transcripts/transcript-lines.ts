@@ -157,7 +157,12 @@ export function pi(start = 0) {
     timestamp: at(seconds),
     message: { timestamp: Date.parse(at(seconds)), ...members },
   });
-  const answer = { role: 'assistant', model: 'claude-sonnet-4-5', content: 'Done.' };
+  const answer = {
+    role: 'assistant',
+    model: 'claude-sonnet-4-5',
+    content: 'Done.',
+    stopReason: 'stop',
+  };
   return {
     id,
     file: `.pi/agent/sessions/--srv-shop--/2026-09-01_${id}.jsonl`,

@@ -68,7 +68,7 @@ function* checkSignals(title: string, { signals }: HookState): Generator<Finding
   if (working !== '') yield ok(`these ${title} signals work besides its hooks: ${working}`);
   if (broken !== '') {
     yield warning(
-      `these ${title} signals did not work in its latest session: ${broken}. Its state can be wrong after Esc or a crash`,
+      `these ${title} signals did not work in its latest session: ${broken}. Results can be missing, and its state can be wrong after Esc or a crash`,
       "That's normal for a script or a container. Otherwise, update aepkit.",
     );
   }

@@ -153,7 +153,7 @@ describe('notices', () => {
       c.line(2, 'user.message', { content: '', source: 'system' }),
       c.line(9, 'user.message', { content: 'Some tools load later.', source: 'system' }),
       c.line(10, 'tool.execution_start', { ...call, toolName: 'task' }),
-      c.line(11, 'tool.execution_complete', { ...call, result: started }),
+      c.line(11, 'tool.execution_complete', { ...call, success: true, result: started }),
       c.line(12, 'assistant.message', { content: 'It runs.' }),
       c.line(12, 'hook.start', STOP),
       side(c.line(20, 'assistant.message', { content: 'It rounds twice.' })),
