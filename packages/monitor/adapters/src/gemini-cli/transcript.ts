@@ -53,7 +53,7 @@ const FOLDER =
 const INTERRUPTION_NOTICE = /^(?:Request cancelled|User cancelled|\[API Error)/;
 /** The agent sends these when a response is cut off, or repeats itself. */
 const CONTINUE = /^System: (?:Please continue\.$|Potential loop detected\. )/;
-const SUMMARY = /<state_snapshot>/;
+const SUMMARY_TAG = '<state_snapshot>';
 /** The statuses of a call that has yet to end. */
 const PENDING = ['validating', 'scheduled', 'awaiting_approval', 'executing'];
 /** Call ids from the agent itself contain the time, so they're unique despite their counter. */
@@ -130,7 +130,7 @@ class Reader implements TranscriptReader {
   }
 
   #isBookkeeping({ type, content, model }: JsonObject): boolean {
-    if (this.#compression === 'possible' && SUMMARY.test(messageText(content) ?? '')) {
+    if (this.#compression === 'possible' && messageText(content)?.includes(SUMMARY_TAG)) {
       this.#compression = 'copying';
     }
     // The agent also puts words in the model's mouth, such as a note that it was interrupted.
@@ -334,20 +334,14 @@ class Reader implements TranscriptReader {
     if (id === undefined || tool.tool_name === undefined) return [];
     const isPending = PENDING.includes(ownString(call, 'status') ?? '');
     const callTime = ownTime(call) || time;
-    const known = this.#calls.get(`${record} ${id}`);
-    // If the model uses an id again, the new call overwrites the old one in its record.
-    const isNew = known === undefined || (isPending && callTime > (known.endedAt ?? Infinity));
-    if (!isNew && known.endedAt !== undefined) return [];
-
-    const newName = this.#callIds.has(id) ? `${id} ${record} ${callTime}` : id;
-    const name = isNew ? newName : known.name;
-    this.#callIds.set(id, true);
-    this.#calls.set(`${record} ${id}`, isPending ? { name } : { name, endedAt: callTime });
+    const found = this.#trackCall(id, record, { isPending, time: callTime });
+    if (found === undefined) return [];
+    const { name, isNew, isReplacement } = found;
 
     const isLocal = isNumbered(id) && !TIMED_ID.test(id);
     const start = {
       id: `call ${name}`,
-      time: known === undefined ? time : callTime,
+      time: isReplacement ? callTime : time,
       members: tool,
     };
     const steps = isNew
@@ -363,6 +357,25 @@ class Reader implements TranscriptReader {
     return [...steps, { ...this.#step('AfterTool', end), isLocal }];
   }
 
+  /** Returns undefined for a copy of a call that has ended. */
+  #trackCall(
+    id: string,
+    record: string,
+    { isPending, time }: { isPending: boolean; time: number },
+  ) {
+    const known = this.#calls.get(`${record} ${id}`);
+    // If the model uses an id again, the new call replaces the old one in its record.
+    const isReplacement = isPending && time > (known?.endedAt ?? Infinity);
+    if (known?.endedAt !== undefined && !isReplacement) return undefined;
+
+    const isNew = known === undefined || isReplacement;
+    const newName = this.#callIds.has(id) ? `${id} ${record} ${time}` : id;
+    const name = isNew ? newName : known.name;
+    this.#callIds.set(id, true);
+    this.#calls.set(`${record} ${id}`, isPending ? { name } : { name, endedAt: time });
+    return { name, isNew, isReplacement };
+  }
+
   /** A denied call has no result, nor does one with an unknown status. `AfterAgent` ends them. */
   #readOutput(call: JsonValue): object | undefined {
     const status = ownString(call, 'status');
@@ -370,8 +383,9 @@ class Reader implements TranscriptReader {
     const response = own(own(result, 'functionResponse'), 'response');
     const output = { llmContent: own(response, 'output') ?? null, ...readDisplay(call) };
     if (status === 'success') return output;
-    if (status === 'error')
+    if (status === 'error') {
       return { ...output, error: { message: ownString(response, 'error') ?? '' } };
+    }
     if (status !== 'cancelled') this.unknownValues += 1;
     return undefined;
   }

@@ -44,8 +44,9 @@ export function createPlugin(host: PluginHost): (pi: ExtensionApi) => Promise<vo
     const reportEntries = ({ sessionManager }: ExtensionContext): void => {
       const entries = sessionManager.getEntries?.() ?? [];
       if (session?.id === sessionManager.getSessionId()) {
-        for (const entry of entries.slice(seenEntries))
+        for (const entry of entries.slice(seenEntries)) {
           reportUsage(session.calls.at(host.now()), entry);
+        }
       }
       seenEntries = entries.length;
     };

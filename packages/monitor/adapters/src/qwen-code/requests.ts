@@ -56,7 +56,8 @@ export function requestLogReader(): TranscriptReader {
     end: () => takeFailure(),
     read(text) {
       const line = ignoreErrors(() => parsePayload(text));
-      const [id, time] = [ownString(line, 'uuid'), ownTime(line)];
+      const id = ownString(line, 'uuid');
+      const time = ownTime(line);
       if (id === undefined || !(time > 0)) return undefined;
       const common = { session_id: ownString(line, 'sessionId'), hook_event_name: 'Request' };
       const toStep = (event: HookEvent) => transcriptStep(common, { id, time, event });

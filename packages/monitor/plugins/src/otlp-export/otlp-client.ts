@@ -102,15 +102,20 @@ export class OtlpClient {
         if (status === 413 || (parts.length > 0 && !isStreak)) continue;
         // A 500 may also be an outage, so it only counts against an item while others get through.
         if (status === 500 && (!hasAccepted || isStreak)) throw new ReceiverError(result);
-        // An empty request distinguishes bad items, which must not block the export forever, from a
-        // receiver that rejects everything, for example over a missing header.
-        const probe = await this.#post(encode([], 'protobuf'));
-        if (probe.status >= 300 && (status === 500 || !hasAccepted))
-          throw new ReceiverError(result);
+        await this.#probe(encode([], 'protobuf'), result, hasAccepted);
         rejectedInARow = 0;
       }
     }
     for (const result of rejections) this.#recordResult(1, { ...result, rejected: 1 });
+  }
+
+  /**
+   * An empty request distinguishes bad items, which must not block the export forever, from a
+   * receiver that rejects everything, for example over a missing header.
+   */
+  async #probe(empty: Uint8Array, rejection: ExportResult, hasAccepted: boolean): Promise<void> {
+    if (hasAccepted && rejection.status !== 500) return;
+    if ((await this.#post(empty)).status >= 300) throw new ReceiverError(rejection);
   }
 
   /** OTLP forbids resending the items rejected in a partial success. */

@@ -20,7 +20,11 @@ import { copilot, gemini, type Lines, opencode, pi, qwen } from './transcript-li
 
 useImports();
 
-type Session = { readonly id: string; readonly file: string; readonly lines: Lines };
+interface Session {
+  readonly id: string;
+  readonly file: string;
+  readonly lines: Lines;
+}
 
 /** Sessions with one call, which ends with this status. */
 const CALLS: Record<string, (status: string) => Session> = {
