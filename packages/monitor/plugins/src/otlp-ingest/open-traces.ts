@@ -14,6 +14,7 @@ import {
   TraceBuffer,
   type TraceTurn,
 } from '../otlp/genai.js';
+import type { SpanJournal } from './span-journal.js';
 
 const POLL_INTERVAL_MS = 250;
 /** How long to ask senders to back off after a storage failure. */
@@ -29,6 +30,8 @@ const MAX_ROUND_SESSIONS = 50;
 
 /** A turn without the steps that would count tokens again, and the trace that it's from. */
 type DueTurn = TraceTurn & Pick<DueTrace<Principal>, 'caller' | 'isComplete'>;
+
+type Journal = Pick<SpanJournal, 'recover' | 'add' | 'remove'>;
 
 export type Explanation = Pick<IgnoredInput, 'reason' | 'remedy'>;
 
@@ -46,6 +49,7 @@ export class OpenTraces {
   lostSteps = 0;
   readonly #buffer = new TraceBuffer<Principal>(senderOf);
   readonly #steps: TraceSteps;
+  readonly #journal: Journal;
   readonly #host: Pick<Host, 'logger' | 'ignored'>;
   readonly #reportedTurns = new BoundedMap<true>(MAX_REPORTED_TURNS);
   readonly #queue = serial();
@@ -54,25 +58,35 @@ export class OpenTraces {
   #failedAt = -Infinity;
   #warnedAt = -Infinity;
 
-  constructor(steps: TraceSteps, host: Pick<Host, 'logger' | 'ignored'>) {
+  constructor(steps: TraceSteps, host: Pick<Host, 'logger' | 'ignored'>, journal: Journal) {
     this.#steps = steps;
+    this.#journal = journal;
     this.#host = host;
     this.#pollLoop = this.#poll();
   }
 
   /**
-   * Buffers spans, and waits for any traces that they evict to be stored.
+   * Journals and buffers spans, and waits for any traces that they evict to be stored.
    *
    * @throws {@link RouteError} 503 if spans can't be stored right now
    */
   async add(spans: readonly AgentSpan[], caller: Principal): Promise<void> {
     if (this.#closing.signal.aborted || performance.now() - this.#failedAt < BACKOFF_MS) {
-      const message = 'the monitor cannot store spans now. Send them again later';
-      throw new RouteError(503, 'unavailable', message, {
-        headers: { 'retry-after': String(BACKOFF_MS / 1000) },
-      });
+      throw unavailableError();
     }
+    await this.#journal.add(spans, caller).catch((error: unknown) => {
+      this.#warn({}, error);
+      throw unavailableError();
+    });
+    // If we've closed in the meantime, the journal keeps them for the next start.
     await this.#storeAll(this.#buffer.add(spans, caller, Date.now()));
+  }
+
+  /** Buffers the spans that were waiting when the previous monitor was killed. */
+  async recover(): Promise<void> {
+    for (const { span, caller } of await this.#journal.recover()) {
+      await this.#storeAll(this.#buffer.add([span], caller, Date.now()));
+    }
   }
 
   /** Stores every buffered trace, complete or not. */
@@ -108,6 +122,9 @@ export class OpenTraces {
     for (const sessions of splitIntoRounds(turns)) {
       await Promise.all(sessions.map((sessionTurns) => this.#storeSession(sessionTurns)));
     }
+    await this.#journal
+      .remove(traces.filter(({ isComplete }) => isComplete))
+      .catch((error: unknown) => this.#warn({}, error));
   }
 
   async #storeSession(turns: readonly DueTurn[]): Promise<void> {
@@ -188,11 +205,18 @@ export class OpenTraces {
     });
   }
 
-  #warn({ agent }: TraceTurn, error: unknown): void {
+  #warn({ agent }: Partial<TraceTurn>, error: unknown): void {
     if (performance.now() - this.#warnedAt < WARN_EVERY_MS) return;
     this.#warnedAt = performance.now();
     this.#host.logger.warn({ agent, err: error }, 'failed to store part of a trace');
   }
+}
+
+function unavailableError(): RouteError {
+  const message = 'the monitor cannot store spans now. Send them again later';
+  return new RouteError(503, 'unavailable', message, {
+    headers: { 'retry-after': String(BACKOFF_MS / 1000) },
+  });
 }
 
 type IsStored = (step: string) => Promise<boolean>;

@@ -21,6 +21,7 @@ import {
   type Span,
 } from '../otlp/index.js';
 import { type Explanation, OpenTraces } from './open-traces.js';
+import { SpanJournal } from './span-journal.js';
 
 type Context = Parameters<RouteHandler>[0];
 type BodyHandler = (bytes: Uint8Array, encoding: Encoding) => Promise<Rejection | undefined>;
@@ -45,6 +46,7 @@ interface ReceiverDeps {
   readonly steps: TraceSteps;
   readonly host: Pick<Host, 'logger' | 'ignored'>;
   readonly maxBodyBytes: number;
+  readonly journalPath: string;
 }
 
 /** The server side of OTLP over HTTP. It responds in the request's encoding. */
@@ -56,8 +58,8 @@ export class Receiver {
   readonly #ignored: Host['ignored'];
   readonly #queue = new FairQueue();
 
-  constructor({ steps, host, maxBodyBytes }: ReceiverDeps) {
-    this.traces = new OpenTraces(steps, host);
+  constructor({ steps, host, maxBodyBytes, journalPath }: ReceiverDeps) {
+    this.traces = new OpenTraces(steps, host, new SpanJournal(journalPath, steps));
     this.#ignored = host.ignored;
     this.#bodies = bodyReader({ maxBodyBytes });
   }

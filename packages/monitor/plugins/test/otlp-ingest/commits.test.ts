@@ -50,27 +50,34 @@ it('lets the turns of different sessions share commits', async () => {
   expect(positions).toEqual(turns.map(() => [0, 1, 2, 3, 4]));
 });
 
-it("leaves no gap for a turn that predates its session's deletion", async () => {
-  await using dir = await tempDir();
-  vi.setSystemTime(Date.now());
-  onTestFinished(() => void vi.useRealTimers());
-  const start = () => startIngest({ data: dir.path });
-  {
+it.for([
+  ['predates', [5, 6, 7, 8]],
+  ['spans', [5, 6, 7, 8, 9]],
+] as const)(
+  "leaves no gap for a turn that %s its session's deletion",
+  async ([relation, positions]) => {
+    await using dir = await tempDir();
+    vi.setSystemTime(Date.now());
+    onTestFinished(() => void vi.useRealTimers());
+    const start = () => startIngest({ data: dir.path });
+    {
+      await using monitor = await start();
+      await send(monitor, buildTurn('s'));
+    }
+    {
+      await using monitor = await start();
+      // The history takes the time of the deletion from the real clock.
+      const startMs = vi.getRealSystemTime() + 120_000;
+      const [root, call] = buildTurn('s');
+      await send(monitor, [relation === 'spans' ? { ...root!, endMs: startMs - 1 } : root!, call!]);
+      await monitor.service(HISTORY)!.delete([1]);
+      await send(
+        monitor,
+        buildTurn('s').map((span) => ({ ...span, startMs, endMs: startMs })),
+      );
+    }
     await using monitor = await start();
-    await send(monitor, buildTurn('s'));
-  }
-  {
-    await using monitor = await start();
-    await send(monitor, buildTurn('s'));
-    await monitor.service(HISTORY)!.delete([1]);
-    // The history takes the time of the deletion from the real clock.
-    const startMs = vi.getRealSystemTime() + 1000;
-    await send(
-      monitor,
-      buildTurn('s').map((span) => ({ ...span, startMs, endMs: startMs })),
-    );
-  }
-  await using monitor = await start();
-  const events = monitor.service(HISTORY)!.events();
-  expect(await Array.fromAsync(events, ({ event }) => event.seq)).toEqual([5, 6, 7, 8]);
-});
+    const events = monitor.service(HISTORY)!.events();
+    expect(await Array.fromAsync(events, ({ event }) => event.seq)).toEqual(positions);
+  },
+);

@@ -20,6 +20,7 @@ function open(onStore?: (ids: readonly string[]) => void) {
   const stored = new Set<string>();
   const steps: TraceSteps = {
     has: (_agent, id) => Promise.resolve(stored.has(id)),
+    lower: () => Promise.resolve(undefined),
     async store(session) {
       await setImmediate();
       onStore?.(session.steps.map(({ id }) => id));
@@ -29,8 +30,10 @@ function open(onStore?: (ids: readonly string[]) => void) {
   };
   const ignore = () => undefined;
   const host = { ignored: { add: ignore }, logger: { warn: ignore } } as unknown as Host;
+  const skip = () => Promise.resolve();
+  const journal = { recover: () => Promise.resolve([]), add: skip, remove: skip };
   return {
-    traces: new OpenTraces(steps, host),
+    traces: new OpenTraces(steps, host, journal),
     listStored: (hook: string) => [...stored].filter((id) => id.startsWith(`${hook} `)),
   };
 }
@@ -85,6 +88,7 @@ it('stores the backlog of one session in several rounds, in order', async () => 
 it('waits for evicted traces when it closes with an empty buffer', async () => {
   const { traces, listStored } = open();
   const added = traces.add([{ ...buildTurns(1)[0]!, folder: LARGE_FOLDER }], CALLER);
+  await setImmediate();
   await traces.close();
   expect(listStored('Stop')).toHaveLength(1);
   await added;

@@ -138,7 +138,12 @@ describe('at the level redacted', () => {
   beforeAll(async () => {
     events = await storeAll('redacted');
   });
-  const eventsOf = (name: string) => events.filter(({ agent }) => agent === name);
+  // Sessions are stored concurrently, so their Events can be in any order or interleaved.
+  const eventsOf = (name: string) =>
+    [...Map.groupBy(events, ({ session }) => session).values()]
+      .sort(([a], [b]) => a!.time.localeCompare(b!.time))
+      .flat()
+      .filter(({ agent }) => agent === name);
 
   it.each(RECORDINGS)('stores the turns, calls and tokens of %s', (name, responses, steps) => {
     expect(listSteps(eventsOf(name))).toEqual(steps);

@@ -35,7 +35,7 @@ export function findArgumentNames(modelSpan: Span): ArgumentName[] {
 export function toArguments(
   tool: string,
   input: JsonValue | undefined,
-  argumentNames: ReadonlyMap<string, string>,
+  argumentNames: Pick<ReadonlyMap<string, string>, 'get'>,
 ): JsonValue {
   if (input === undefined) return null;
   const name = argumentNames.get(identifyCall(tool, input));

@@ -279,7 +279,7 @@ it('traces obey the tokens, the owner of a session, and the capture level', asyn
 });
 
 it.each([
-  ['redacted', ['~/shop fix', 'git.example/acme/shop fix']],
+  ['redacted', ['git.example/acme/shop fix', '~/shop fix']],
   ['metadata', ['null null', 'null null']],
 ])('at the level %s, the resource of a trace gives the places %s', async (capture, expected) => {
   await using monitor = await startIngest({ capture });
@@ -293,9 +293,7 @@ it.each([
   await send(monitor, buildTrace('bot', { attributes: AGENT, resource }));
 
   const list = async () =>
-    (await summarize(monitor, 'bot'))
-      .sort((a, b) => a.sessionId - b.sessionId)
-      .map(({ project, branch }) => `${project} ${branch}`);
+    (await summarize(monitor, 'bot')).map(({ project, branch }) => `${project} ${branch}`).sort();
   await expect.poll(list).toEqual(expected);
   expect((await readStored(monitor)).join()).not.toMatch(
     capture === 'metadata' ? /shop|fix/ : /hunter2/,
