@@ -41,6 +41,7 @@ export async function readFacts(aep, id) {
     calls: calls.map(({ outcome }) => outcome),
     reasons: calls.filter(({ outcome }) => outcome === 'denied').map(({ error }) => error),
     running: calls.filter(({ outcome }) => outcome === 'running').length,
+    inputTokens: session.inputTokens,
     outputTokens: session.outputTokens,
   };
 }

@@ -1,4 +1,4 @@
-// A scripted model that speaks the Anthropic Messages API and the OpenAI Responses API.
+// A scripted model that speaks the Anthropic Messages, OpenAI Responses and Gemini APIs.
 //
 // A script is a list of steps for one prompt, one step for each request. The conversation in the
 // request decides which step is next, so a repeated request gets the same answer. A step has:
@@ -293,7 +293,34 @@ function inCodeMode(call, tools) {
   return { name: 'exec', input: `${pragma}\n${script}` };
 }
 
-const APIS = [anthropic, openai];
+const google = {
+  path: ':streamGenerateContent',
+
+  tools: ({ tools = [] }) => tools.flatMap((tool) => tool.functionDeclarations ?? []),
+
+  conversation: ({ contents }) =>
+    contents.map(({ role, parts }) => ({ isModel: role === 'model', text: textOf(parts) })),
+
+  limitHeaders: () => ({}),
+
+  send(response, headers, { text, calls, usage }) {
+    const parts = [
+      ...(text ? [{ text }] : []),
+      ...calls.map(({ input, ...tool }) => ({ functionCall: { ...tool, args: input } })),
+    ];
+    const candidates = [{ content: { role: 'model', parts }, finishReason: 'STOP' }];
+    const usageMetadata = {
+      promptTokenCount: usage.input,
+      cachedContentTokenCount: usage.cached,
+      candidatesTokenCount: usage.output,
+      totalTokenCount: usage.input + usage.output,
+    };
+    response.writeHead(200, { 'content-type': 'text/event-stream', ...headers });
+    response.end(`data: ${JSON.stringify({ candidates, usageMetadata })}\n\n`);
+  },
+};
+
+const APIS = [anthropic, openai, google];
 
 /** The text of a message, without the results of tools. */
 function textOf(content) {

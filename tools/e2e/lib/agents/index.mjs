@@ -21,11 +21,15 @@
 //   addHook          adds a hook of the user, if it has no `hooksFile`
 //   addRecorder      for `--trace`, if it has plugins in place of `hooksFile`
 //   quit             the command that ends it
+//   oneShot          its command line for one prompt. An agent without `screen` only runs that way
 import { claude } from './claude.mjs';
 import { codex, olderModelCodex, sharedCodex } from './codex.mjs';
+import { gemini } from './gemini.mjs';
 import { kilo } from './kilo.mjs';
 import { kimi } from './kimi.mjs';
 import { opencode, opencode2 } from './opencode.mjs';
+import { pi } from './pi.mjs';
+import { qwen } from './qwen.mjs';
 
 /** The agents that scenarios can name. */
 export const AGENTS = [
@@ -37,4 +41,7 @@ export const AGENTS = [
   opencode2,
   kilo,
   kimi,
+  gemini,
+  qwen,
+  pi,
 ];
