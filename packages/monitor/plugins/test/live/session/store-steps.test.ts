@@ -136,7 +136,7 @@ it('a status from the transcript goes to the call that had its id at the time', 
     id: 'status r call_0',
     time,
     payload: { ...common, hook_event_name: 'Status' },
-    events: [{ type: 'x.codex.tool.status', data }],
+    events: [{ type: 'x.codex.tool.status' as const, data }],
   }));
 
   await storeUnreported(deps, { ...SAVED, agent: 'codex' }, steps);
