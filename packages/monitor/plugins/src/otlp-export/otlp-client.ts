@@ -80,7 +80,7 @@ export class OtlpClient {
     encode: (items: readonly T[], encoding: Encoding) => Uint8Array,
   ): Promise<void> {
     const parts = items.length === 0 ? [] : [items];
-    const rejections: ExportResult[] = [];
+    const rejectedParts: (readonly T[])[] = [];
     let hasAccepted = false;
     let rejectedInARow = 0;
     for (let part = parts.pop(); part !== undefined; part = parts.pop()) {
@@ -96,7 +96,7 @@ export class OtlpClient {
         const middle = Math.floor(part.length / 2);
         parts.push(part.slice(middle), part.slice(0, middle));
       } else {
-        rejections.push(result);
+        rejectedParts.push(part);
         rejectedInARow += 1;
         const isStreak = rejectedInARow >= MAX_REJECTED_IN_A_ROW;
         if (status === 413 || (parts.length > 0 && !isStreak)) continue;
@@ -106,7 +106,15 @@ export class OtlpClient {
         rejectedInARow = 0;
       }
     }
-    for (const result of rejections) this.#recordResult(1, { ...result, rejected: 1 });
+    for (const part of rejectedParts) await this.#resendOrDrop(encode(part, 'protobuf'));
+  }
+
+  /** The receiver may have recovered since it rejected this item, so try once more. */
+  async #resendOrDrop(body: Uint8Array): Promise<void> {
+    const result = await this.#post(body);
+    const isAccepted = result.status < 300;
+    if (!isAccepted && !ITEM_STATUSES.has(result.status)) throw new ReceiverError(result);
+    this.#recordResult(1, isAccepted ? result : { ...result, rejected: 1 });
   }
 
   /**
