@@ -118,7 +118,7 @@ function qwenStory(path: string, more = {}): Story {
     line('assistant', { functionCall: { id: 'c', name: 'write_file', args } }),
     {
       ...line('tool_result', { functionResponse: { id: 'c' } }),
-      toolCallResult: { resultDisplay },
+      toolCallResult: { status: 'success', resultDisplay },
     },
   ];
   return [qwen, fromFile(qwenFile, 'shop/chats/s.jsonl', lines)];
