@@ -250,6 +250,7 @@ it('an export hides secrets before anything is cut, and the conversation keeps t
     ['tool.failed', { tool: { name: 'Bash', call_id: 'Bash' }, error: { message: cutAt(1000) } }],
     ...use('Write', { file_path: 'a.js', content: `use('${token}')\n` }, { type: 'create' }),
     ...runs('TOKEN=tool.requested make'),
+    ['tool.requested', { tool: { call_id: 'unnamed' } }, { subject: `send ${token}` }],
   );
   const secrets = /ghp_Z|tiger|opensesame/;
   expect(JSON.stringify(await api.call(CONVERSATION, { sessionId }))).toMatch(secrets);

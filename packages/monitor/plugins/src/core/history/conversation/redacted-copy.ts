@@ -4,7 +4,7 @@ import type { WireEvent } from '@aepkit/envelope';
 import type { HistoryReader, SessionSummary } from '@aepkit/history';
 import type { MemoryHistory } from '@aepkit/history/memory';
 import { createRedactor, type RedactorOptions, type RememberingRedactor } from '@aepkit/redaction';
-import { parseExactJson, stringifyExactJson } from '@aepkit/utils';
+import { defined, parseExactJson, stringifyExactJson } from '@aepkit/utils';
 import { RouteError } from '@aepkit/utils/http';
 import { Slices } from '@aepkit/utils/slices';
 
@@ -53,10 +53,11 @@ export async function copyWithoutSecrets(
   return redactor;
 }
 
-/** Leaves the envelope alone, or a "secret" such as `tool.requested` could hide calls. */
+/** Leaves the other attributes alone, or a "secret" such as `tool.requested` could hide calls. */
 function redactData(stored: WireEvent, redactor: RememberingRedactor): WireEvent {
-  if (stored.event.data === undefined) return stored;
   const event = parseExactJson(stored.json) as WireEvent['event'];
-  const data = parseExactJson(redactor.text(stringifyExactJson(event.data)));
-  return { event: stored.event, json: stringifyExactJson({ ...event, data }) };
+  const subject = defined({ subject: event.subject && redactor.text(event.subject) });
+  const data = event.data && parseExactJson(redactor.text(stringifyExactJson(event.data)));
+  const json = stringifyExactJson({ ...event, ...subject, ...defined({ data }) });
+  return { event: { ...stored.event, ...subject }, json };
 }
