@@ -24,6 +24,8 @@ export interface SettingsControl {
    * @throws ConfigError or EndpointError if a change is rejected. The old values stay in effect
    */
   change(changes: SettingChanges): Promise<void>;
+  /** Whether the reload in progress is for a `change`, rather than for the file. */
+  readonly isChanging: boolean;
 }
 
 /** A setting that the owner can change while the endpoint runs. */

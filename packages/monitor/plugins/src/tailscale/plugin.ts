@@ -54,7 +54,8 @@ export const tailscalePlugin = definePlugin({
       try {
         await serve(tunnel);
       } catch (error) {
-        await close();
+        // A failed repair keeps the address, and with it the phones.
+        if (existingTunnel?.url !== tunnel.url) await close();
         throw error;
       }
     }

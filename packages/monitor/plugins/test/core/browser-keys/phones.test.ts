@@ -5,6 +5,7 @@ import { startPlugins } from '@aepkit/endpoint/testing';
 import { historyStore } from '@aepkit/history/storage';
 import { tempDir } from '@aepkit/testkit';
 import { callApi, codeIn, createBrowser, openPairingLink } from '@aepkit/testkit/browser-keys';
+import { fakeClock } from '@aepkit/testkit/fake-clock';
 import { expect, it, onTestFinished, vi } from 'vitest';
 
 import {
@@ -71,7 +72,7 @@ it('a phone loses its rights with the address at which it was paired', async () 
   expect(await read({ ...phone, ...THROUGH_TUNNEL })).toBe(401);
 });
 
-it("removing an address ends its keys and codes for good, and no other address's", async () => {
+it("an address that's gone for a minute ends its keys and codes, and no other's", async () => {
   const { endpoint, createLink, read, phone } = await start();
   const forwarded = 'http://127.0.0.1:9000';
   await endpoint.configure({ 'public-url': [ORIGIN, forwarded] });
@@ -85,9 +86,18 @@ it("removing an address ends its keys and codes for good, and no other address's
   const readAll = () => Promise.all([phone, laptop.headers, desk.headers].map(read));
   expect(await readAll()).toEqual([200, 200, 200]);
 
-  await endpoint.configure({ 'public-url': [] });
-  await endpoint.configure({ 'public-url': [ORIGIN, forwarded] });
-  expect(await readAll()).toEqual([401, 401, 200]);
+  async function removeFor(ms: number): Promise<void> {
+    const clock = fakeClock();
+    await endpoint.configure({ 'public-url': [] });
+    await clock.advance(ms);
+    await endpoint.configure({ 'public-url': [ORIGIN, forwarded] });
+    await clock.advance(60_000);
+    vi.useRealTimers();
+  }
+  await removeFor(2000);
+  expect(await readAll()).toEqual([200, 200, 200]);
+  await removeFor(60_000);
+  await expect.poll(readAll).toEqual([401, 401, 200]);
   expect((await createBrowser(endpoint.url, codeIn(link), ORIGIN)).status).toBe(403);
 });
 

@@ -70,6 +70,15 @@ it('repairing a tunnel keeps its phones, and closing it unpairs them', async () 
   expect(await list()).toEqual({ browserKeys: [] });
 });
 
+it('a repair that fails keeps the address', async () => {
+  const { tailscale, send, readConfig } = await start();
+  await send('PUT');
+  tailscale.set('serve.json', {});
+  tailscale.set('denied', {});
+  expect(await send('PUT')).toHaveProperty('error');
+  expect(await readConfig()).toContain(ORIGIN);
+});
+
 it('leaves its address alone if that leads to another program by now', async () => {
   const { tailscale, send } = await start();
   await send('PUT');

@@ -101,12 +101,12 @@ it('a browser has the rights of the token that let it in, while the monitor know
     data: dir.path,
     token: 'another-token-with-the-same-name',
   });
-  expect((await browser.signIn(second.url)).body).toMatchObject({ error: 'unknown-key' });
   expect((await second.call('GET /api/browser-keys')).body).toEqual({ browserKeys: [] });
+  expect((await browser.signIn(second.url)).body).toMatchObject({ error: 'unknown-key' });
   await second.close();
 });
 
-it('a start without its address unpairs a phone, but one on another port unpairs nobody', async () => {
+it('a start on another port and without its address unpairs nobody', async () => {
   await using dir = await tempDir();
   const origin = 'https://laptop.example';
   const settings = { port: await reservePort(), data: dir.path, 'public-url': [origin] };
@@ -120,7 +120,7 @@ it('a start without its address unpairs a phone, but one on another port unpairs
 
   await using last = await startMonitor(settings);
   const { body } = await last.call('GET /api/browser-keys');
-  expect(body).toMatchObject({ browserKeys: [{ id: desk.id }] });
+  expect(body).toMatchObject({ browserKeys: [{ id: desk.id }, { id: phone.id }] });
 });
 
 it('neither a stranger on the network nor a guest with many browsers can sign the owner out', async () => {
