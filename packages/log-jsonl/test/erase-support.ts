@@ -9,7 +9,7 @@ import type { FileLog, FileLogOptions } from '../src/index.js';
 import { event, range, sender, setup } from './support.js';
 
 export const SECRET = 'confidential';
-export const SMALL_PAGES = { maxFileBytes: 2500, blockBytes: 600, pageRows: 2, minFileBytes: 1 };
+const SMALL_PAGES = { maxFileBytes: 2500, blockBytes: 600, pageRows: 2, minFileBytes: 1 };
 const SESSIONS = ['kim', 'kimberly', 'kim/chat'];
 
 /** A line with `data` shrinks when it's erased, and one without grows. */

@@ -90,7 +90,10 @@ it.each([
   await sending;
 
   const last = startConsumer(0);
-  const countMissing = () => new Set(sent).difference(new Set(readHandled())).size;
+  function countMissing(): number {
+    const handled = new Set(readHandled());
+    return sent.filter((id) => !handled.has(id)).length;
+  }
   await expect.poll(countMissing, PATIENT).toBe(0);
   expect(await last.stop()).toMatchObject({ code: 0 });
   const rest = sender.subscribe({ name: 'failures', filter: FILTER, live: false });

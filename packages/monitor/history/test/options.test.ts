@@ -1,3 +1,5 @@
+import '@aepkit/testkit/home-guard';
+
 import { describe, expect, it } from 'vitest';
 
 import { type HistoryOptions, openHistory } from '../src/index.js';

@@ -141,7 +141,7 @@ async function selectSessions(
   return [...byId.values()].filter((session) => agent === undefined || session.agent === agent);
 }
 
-/** A name that ends in a slash is a prefix. Others can't shorten one, as `cust-7` in `cust-70/a`. */
+/** A name that ends in a slash is a prefix. Without one, `cust-7` could select `cust-70/a`. */
 async function findNamed(history: HistoryClient, name: string): Promise<readonly Session[]> {
   if (/.\/$/.test(name)) {
     const prefix = name.slice(0, -1);

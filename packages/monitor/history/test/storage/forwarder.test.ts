@@ -1,3 +1,5 @@
+import '@aepkit/testkit/home-guard';
+
 import { expect, it } from 'vitest';
 
 import { describeSendError } from '../../src/storage/forwarder.js';
