@@ -41,6 +41,10 @@ export function deletedPosition(db: Database, name: string): SeqPosition | undef
   );
 }
 
+export function findDeletionTime(db: Database, name: string): number | undefined {
+  return db.value('SELECT max(time) FROM deleted WHERE name = ?', hashName(name));
+}
+
 /** A session name has one id per source. */
 export function findSessionIds(db: Database, name: string): number[] {
   return db.column('SELECT session FROM sessions WHERE name = ?', name);

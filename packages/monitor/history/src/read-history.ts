@@ -10,7 +10,7 @@ import { findEvent, scanEvents } from './event-queries.js';
 import { fileSize } from './files.js';
 import type { HistoryReader } from './history.js';
 import { SCHEMA_VERSION } from './migrations.js';
-import { deletedPosition } from './positions.js';
+import { deletedPosition, findDeletionTime } from './positions.js';
 import { checkFile, ensureFile, hasContent, lockFile, prepareFile } from './prepare-file.js';
 import { Reader } from './reader.js';
 import { readState } from './schema.js';
@@ -84,6 +84,7 @@ export function createQueries(reader: Reader): Omit<HistoryReader, 'caughtUp'> {
     changes: (after, limit) => reader.read(() => listChanges(db, after, limit)),
     rows: (table, query) => reader.read(() => listRows(db, table, query)),
     deletedPosition: (session) => reader.read(() => deletedPosition(db, session)),
+    deletedAt: (session) => reader.read(() => findDeletionTime(db, session)),
     event: (source, id) => reader.read(() => findEvent(db, source, id)),
     has: (source, id) => reader.read(() => findEvent(db, source, id) !== undefined),
     events: (query) => reader.items(scanEvents(db, query), ({ json }) => json.length),

@@ -6,7 +6,7 @@ import { MIN_POSITION, SEQUENCED } from '@aepkit/hub/internal';
 import { fitToHeap } from '@aepkit/utils';
 
 import type { Database } from './database.js';
-import { hashName, nthHighest } from './positions.js';
+import { findDeletionTime, nthHighest } from './positions.js';
 import { NO_SOURCE } from './schema.js';
 
 const CACHE_CHARS = fitToHeap(32 * 1024 ** 2);
@@ -87,12 +87,8 @@ export class SessionCache {
       bySource.set(source, { id, events, maxPosition });
     }
 
-    const deletedAt = this.#db.value(
-      'SELECT max(time) FROM deleted WHERE name = ?',
-      hashName(name),
-    );
     const sender = rows.find(({ source }) => source !== NO_SOURCE)?.sender;
-    const group = { bySource, sender, deletedAt };
+    const group = { bySource, sender, deletedAt: findDeletionTime(this.#db, name) };
     this.#names.set(name, group);
     this.#chars += name.length + ENTRY_CHARS * (1 + bySource.size);
     return group;

@@ -13,6 +13,7 @@ export { browserKeysPlugin, OWNER_BROWSERS, type OwnerBrowsers } from './browser
 export { askData } from './history/ask-data.js';
 export { readRecap, type Recap } from './history/conversation/recap.js';
 export { explainFailure, sendCommand } from './history/decisions.js';
+export { ON_DELETE } from './history/deletion-routes.js';
 export { KEYLESS_HEADER, LEFT_OUT_HEADER, UPLINK_HEADER } from './history/import-routes.js';
 export { PRICE_SETTINGS } from './history/own-prices.js';
 export { type Decide, DECISIONS, historyApiPlugin, PRICES } from './history/plugin.js';

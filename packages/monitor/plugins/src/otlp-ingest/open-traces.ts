@@ -9,6 +9,7 @@ import { Slices } from '@aepkit/utils/slices';
 import type { TraceSteps } from '../live/index.js';
 import {
   type AgentSpan,
+  type BufferedTrace,
   type DueTrace,
   readTrace,
   TraceBuffer,
@@ -79,7 +80,13 @@ export class OpenTraces {
       throw unavailableError();
     });
     // If we've closed in the meantime, the journal keeps them for the next start.
-    await this.#storeAll(this.#buffer.add(spans, caller, Date.now()));
+    const evicted = this.#buffer.add(spans, caller, Date.now());
+    const traces = [...evicted, ...this.#buffer.list(spans)];
+    await this.#storeAll(evicted);
+    // These spans may be late or resent, or the first to name their trace's session.
+    await this.#findDeleted(traces)
+      .then((deleted) => this.#journal.remove(deleted, { erase: deleted.length > 0 }))
+      .catch((error: unknown) => this.#warn({}, error));
   }
 
   /** Buffers the spans that were waiting when the previous monitor was killed. */
@@ -87,6 +94,24 @@ export class OpenTraces {
     for (const { span, caller } of await this.#journal.recover()) {
       await this.#storeAll(this.#buffer.add([span], caller, Date.now()));
     }
+    // It may have been killed in the middle of a deletion.
+    await this.#journal.remove(await this.#findDeleted(this.#buffer.list()), { erase: true });
+  }
+
+  /**
+   * Erases deleted sessions from the journal, along with any trace that has yet to name its
+   * session. They stay buffered, so that their late spans don't look like a new session.
+   */
+  eraseDeleted(): Promise<void> {
+    // Traces that have left the buffer are in the journal until the queue has stored them.
+    return this.#queue(async () => {
+      const traces = this.#buffer.list();
+      const unnamed = traces.filter(({ spans }) =>
+        spans.every(({ session, isRoot }) => session === undefined && !isRoot),
+      );
+      const deleted = await this.#findDeleted(traces);
+      await this.#journal.remove([...deleted, ...unnamed], { erase: true });
+    });
   }
 
   /** Stores every buffered trace, complete or not. */
@@ -95,6 +120,24 @@ export class OpenTraces {
     await this.#pollLoop;
     // Even with an empty buffer, evicted traces may still be in the queue.
     await this.#queue(() => this.#readAndStore(this.#buffer.takeDue(Infinity)));
+  }
+
+  /** Returns the traces that began before one of their sessions was deleted. */
+  async #findDeleted(traces: readonly BufferedTrace<Principal>[]) {
+    const deletedAt = new Map<string, number>();
+    const slices = new Slices();
+    const deleted = [];
+    for (const trace of traces) {
+      await slices.next();
+      let cutoff = -Infinity;
+      for (const { traceId, session = traceId } of trace.spans) {
+        const time = deletedAt.get(session) ?? (await this.#steps.deletedAt(session)) ?? -Infinity;
+        deletedAt.set(session, time);
+        cutoff = Math.max(cutoff, time);
+      }
+      if (trace.spans.some(({ startMs }) => startMs <= cutoff)) deleted.push(trace);
+    }
+    return deleted;
   }
 
   async #poll(): Promise<void> {

@@ -7,7 +7,7 @@ import { orMissing, replaceFile } from '@aepkit/utils/files';
 import { Slices } from '@aepkit/utils/slices';
 
 import type { TraceSteps } from '../live/index.js';
-import type { AgentSpan, DueTrace } from '../otlp/genai.js';
+import type { AgentSpan, BufferedTrace } from '../otlp/genai.js';
 import { type Lower, lowerSpan } from './lower-span.js';
 
 const MAX_ARGUMENT_NAMES = 100;
@@ -73,15 +73,15 @@ export class SpanJournal {
     });
   }
 
-  /** Forgets stored spans. They leave the file once they make up half of it. */
-  remove(traces: readonly DueTrace<Principal>[]): Promise<void> {
+  /** Forgets spans. They leave the file once they make up half of it, or now with `erase`. */
+  remove(traces: readonly BufferedTrace<Principal>[], { erase = false } = {}): Promise<void> {
     return this.#queue(async () => {
       const keys = traces.flatMap(({ spans, caller }) => spans.map((span) => toKey(span, caller)));
       for (const key of keys) {
         this.#staleChars += this.#lines.get(key)?.length ?? 0;
         this.#lines.delete(key);
       }
-      if (keys.length === 0 || this.#staleChars * 2 < this.#chars) return;
+      if (!erase && (keys.length === 0 || this.#staleChars * 2 < this.#chars)) return;
       if (this.#lines.size === 0) await rm(this.#path, { force: true });
       else await replaceFile(this.#path, [...this.#lines.values()].join('\n'), { sync: false });
       this.#chars -= this.#staleChars;

@@ -20,6 +20,7 @@ function open(onStore?: (ids: readonly string[]) => void) {
   const stored = new Set<string>();
   const steps: TraceSteps = {
     has: (_agent, id) => Promise.resolve(stored.has(id)),
+    deletedAt: () => Promise.resolve(undefined),
     lower: () => Promise.resolve(undefined),
     async store(session) {
       await setImmediate();

@@ -2,10 +2,16 @@ import { type History } from '@aepkit/history';
 import { isHistoryFailure } from '@aepkit/history/storage';
 import { ROUTES } from '@aepkit/model/api';
 import type { AddRoute } from '@aepkit/model/api/server';
-import type { StateStore } from '@aepkit/plugin';
+import { defineService, type StateStore } from '@aepkit/plugin';
 import { RouteError } from '@aepkit/utils/http';
 
-export function deletionRoutes(api: AddRoute, history: History, state: StateStore): void {
+type OnDelete = (erase: () => Promise<void>) => void;
+
+/** Makes a deletion wait for a plugin to erase what it keeps outside the history and its state. */
+export const ON_DELETE = defineService<OnDelete>('@aepkit/monitor/on-delete');
+
+export function deletionRoutes(api: AddRoute, history: History, state: StateStore): OnDelete {
+  const erasers: (() => Promise<void>)[] = [];
   api(ROUTES['POST /api/delete'], async ({ body }) => {
     try {
       return await history.delete(body.sessionIds);
@@ -17,9 +23,10 @@ export function deletionRoutes(api: AddRoute, history: History, state: StateStor
       throw error;
     } finally {
       // A deletion that fails halfway has still removed the sessions.
-      await forgetDeleted(history, state);
+      await Promise.all([forgetDeleted(history, state), ...erasers.map((erase) => erase())]);
     }
   });
+  return (erase) => void erasers.push(erase);
 }
 
 /** Purges deleted sessions from every plugin's state. */

@@ -50,6 +50,7 @@ export function limitHistory<H extends CatalogReader>(history: H, senders: reado
     usage: (query) => history.usage({ ...query, senders }),
     notableCalls: (query) => history.notableCalls({ ...query, senders }),
     search: (query) => history.search({ ...query, senders }),
+    deletedAt: () => Promise.resolve(undefined),
     deletedPosition: () => Promise.resolve(undefined),
     async senders() {
       return (await history.senders()).filter(({ sender }) => senders.includes(sender));

@@ -19,10 +19,13 @@ const MAX_CHARS = fitToHeap(32 * 1024 ** 2);
 const STAGES = ['spare', 'rootless', 'running'] as const;
 type Stage = (typeof STAGES)[number];
 
-/** A trace that's ready to read. It may have been returned before, with fewer spans. */
-export interface DueTrace<Caller> {
+export interface BufferedTrace<Caller> {
   readonly caller: Caller;
   readonly spans: readonly AgentSpan[];
+}
+
+/** A trace that's ready to read. It may have been returned before, with fewer spans. */
+export interface DueTrace<Caller> extends BufferedTrace<Caller> {
   /** Whether the buffer has stopped waiting for more of its spans. */
   readonly isComplete: boolean;
   /** Whether it stopped in the middle of a turn, whose remaining spans will look like another. */
@@ -90,6 +93,14 @@ export class TraceBuffer<Caller> {
     return evicted;
   }
 
+  /** Returns all traces, or only those with these spans' trace ids. */
+  list(of?: readonly AgentSpan[]): BufferedTrace<Caller>[] {
+    const keys = of && new Set(of.map(toKey));
+    return [...this.#senders.values()]
+      .flatMap(({ traces }) => [...(keys ?? traces.keys())].flatMap((key) => traces.get(key) ?? []))
+      .map(({ caller, spans }) => ({ caller, spans: [...spans.values()] }));
+  }
+
   /** Returns the traces that are due. Pass `Infinity` to drain the buffer. */
   takeDue(now: number): DueTrace<Caller>[] {
     const dueTraces: DueTrace<Caller>[] = [];
@@ -132,8 +143,7 @@ export class TraceBuffer<Caller> {
     this.#adjustLoad(trace.owner, 1, chars);
   }
 
-  /** Traces are split by service, so that no turn is counted in two sessions. */
-  #getOrCreateTrace({ agent, traceId }: AgentSpan, caller: Caller): Trace<Caller> {
+  #getOrCreateTrace(span: AgentSpan, caller: Caller): Trace<Caller> {
     const name = this.#identify(caller);
     const owner: SenderTraces<Caller> = this.#senders.get(name) ?? {
       name,
@@ -142,7 +152,7 @@ export class TraceBuffer<Caller> {
       load: 0,
     };
     this.#senders.set(name, owner);
-    const key = `${agent} ${traceId}`;
+    const key = toKey(span);
     const initialState = { chars: 0, hasRoot: false, hasAgent: false, lastAt: 0, dueAt: Infinity };
     return (
       owner.traces.get(key) ?? {
@@ -176,6 +186,11 @@ export class TraceBuffer<Caller> {
     this.#chars += chars;
     owner.load += spans / MAX_SPANS + chars / MAX_CHARS;
   }
+}
+
+/** Traces are split by service, so that no turn is counted in two sessions. */
+function toKey({ agent, traceId }: AgentSpan): string {
+  return `${agent} ${traceId}`;
 }
 
 /**
