@@ -12,19 +12,33 @@ export type Lower = (
   event?: HookEvent,
 ) => Promise<JsonObject | undefined>;
 
-interface Lowering {
-  readonly lower: Lower;
+/** What the capture level keeps. */
+export interface Kept {
   readonly keepsUsage: boolean;
+  readonly keepsText: boolean;
+}
+
+interface Lowering extends Kept {
+  readonly lower: Lower;
   readonly argumentNames: Parameters<typeof toArguments>[2];
 }
 
+export async function findKept(lower: Lower): Promise<Kept> {
+  const turn = await lower('UserPromptSubmit', { prompt: 'a' });
+  const call = await lower('PreToolUse', { tool_name: 'a', tool_input: { a: 'a' } });
+  return {
+    keepsUsage: (await lower('Usage', {})) !== undefined,
+    keepsText: (turn?.prompt ?? call?.args ?? call?.args_redacted) !== undefined,
+  };
+}
+
 export async function lowerSpan(span: AgentSpan, lowering: Lowering): Promise<AgentSpan> {
-  const { agent, error, folder, branch, remote } = span;
-  const { lower, keepsUsage } = lowering;
-  const { failure, ...texts } = await (span.role === 'tool' ? lowerCall : lowerTurn)(
-    span,
-    lowering,
-  );
+  const { agent, error, folder, remote } = span;
+  const { lower, keepsUsage, keepsText } = lowering;
+  // Text that's dropped unread teaches us no secrets, and a later turn's branch could repeat one.
+  const branch = keepsText ? span.branch : undefined;
+  const lowerTexts = span.role === 'tool' ? lowerCall : lowerTurn;
+  const { failure, ...texts } = keepsText ? await lowerTexts(span, lowering) : dropTexts(span);
   return {
     ...span,
     ...texts,
@@ -36,6 +50,11 @@ export async function lowerSpan(span: AgentSpan, lowering: Lowering): Promise<Ag
     branch: branch && ownString(await lower('Git', {}, branchEvent(agent, branch)), 'branch'),
     remote: remote && ownString(await lower('Git', {}, projectEvent(agent, { remote })), 'remote'),
   };
+}
+
+function dropTexts({ role, output }: AgentSpan) {
+  const answer = role === 'tool' ? undefined : output && '';
+  return { input: undefined, output: answer, failure: () => Promise.resolve(undefined) };
 }
 
 async function lowerCall(

@@ -8,7 +8,7 @@ import { Slices } from '@aepkit/utils/slices';
 
 import type { TraceSteps } from '../live/index.js';
 import type { AgentSpan, BufferedTrace } from '../otlp/genai.js';
-import { type Lower, lowerSpan } from './lower-span.js';
+import { findKept, type Kept, type Lower, lowerSpan } from './lower-span.js';
 
 const MAX_ARGUMENT_NAMES = 100;
 
@@ -46,7 +46,7 @@ export class SpanJournal {
   }
 
   async add(spans: readonly AgentSpan[], caller: Principal): Promise<void> {
-    let keepsUsage: boolean | undefined;
+    let kept: Kept | undefined;
     const saved = { ...caller, scopes: [...caller.scopes] };
     const lines = new Map<string, string>();
     const slices = new Slices();
@@ -59,8 +59,8 @@ export class SpanJournal {
         const step = transcriptStep(common, { id: '', time: span.endMs, members, event });
         return this.#steps.lower(span.agent, step, caller);
       };
-      keepsUsage ??= (await lower('Usage', {})) !== undefined;
-      const lowering = { lower, keepsUsage, argumentNames: this.#argumentNames };
+      kept ??= await findKept(lower);
+      const lowering = { ...kept, lower, argumentNames: this.#argumentNames };
       const line: Line = { caller: saved, span: await lowerSpan(span, lowering) };
       lines.set(toKey(span, caller), JSON.stringify(line));
     }
