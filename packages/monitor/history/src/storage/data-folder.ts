@@ -39,7 +39,7 @@ export function nearestExisting(path: string): string {
 }
 
 const DATA_FILE =
-  /^(?:history\.sqlite(?:-wal|-shm|\.lock.*|\.new.*|\.reserve.*|\.\w+\.bak.*)?|audit(?:-\w+)?\.jsonl(?:\.old)?|owner-token(?:\.[\da-f]{64})?|weida-key\.pem|hook|hook-keys|terminals)$/;
+  /^(?:history\.sqlite(?:-wal|-shm|\.lock.*|\.new.*|\.reserve.*|\.\w+\.bak.*)?|audit(?:-\w+)?\.jsonl(?:\.old)?|spans\.jsonl(?:\..+\.tmp)?|owner-token(?:\.[\da-f]{64})?|weida-key\.pem|hook|hook-keys|terminals)$/;
 
 /** What aepkit writes into a data folder. `aep uninstall` deletes nothing else there. */
 export const DATA_LAYOUT = {

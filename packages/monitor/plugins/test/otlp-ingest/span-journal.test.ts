@@ -3,7 +3,7 @@ import '@aepkit/testkit/home-guard';
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
-import { HISTORY } from '@aepkit/history/storage';
+import { DATA_LAYOUT, HISTORY } from '@aepkit/history/storage';
 import { tempDir } from '@aepkit/testkit';
 import { expect, it } from 'vitest';
 
@@ -66,6 +66,7 @@ it('spans that were acknowledged before a crash join the rest of their turn', as
 it.for([
   ['full', ['persimmon', 'quince', 'kumquat', 'medlar', SECRET, ':4321']],
   ['redacted', ['persimmon', 'quince', 'kumquat', 'medlar', ':4321']],
+  ['default', [':4321']],
   ['metadata', [':4321']],
   ['none', []],
 ] as const)('at %s, the journal has only what the history would', async ([capture, expected]) => {
@@ -129,6 +130,10 @@ it('recovered spans are stored at the current capture level', async () => {
   const events = await Array.fromAsync(monitor.service(HISTORY)!.events(), ({ event }) => event);
   expect(events).not.toEqual([]);
   expect(JSON.stringify(events)).not.toMatch(/persimmon|quince|kumquat|medlar/);
+});
+
+it.for(['spans.jsonl', 'spans.jsonl.1-a.tmp'])('an uninstall deletes %s', (name) => {
+  expect(DATA_LAYOUT.owns(name, false)).toBe(true);
 });
 
 it("spans that can't be journaled aren't acknowledged", async () => {
