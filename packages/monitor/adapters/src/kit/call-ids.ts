@@ -60,7 +60,7 @@ export class CallIds {
   assign(record: HookRecord, run: string | undefined): HookRecord {
     let renamed: string | undefined;
     const events = record.events.map((event) => {
-      const id = event.tool?.call ?? callIdOf(event.data);
+      const id = event.tool?.call ?? callIdOf(event.data) ?? taskOf(event);
       if (id === undefined) return event;
       const uniqueId =
         event.type === 'tool.requested'
@@ -132,6 +132,11 @@ function callIdOf(data: JsonObject | undefined): string | undefined {
   return ownString(data?.tool, 'call_id');
 }
 
+/** Codex names a background command by the id of the call that started it. */
+function taskOf({ type, data }: RecordedEvent): string | undefined {
+  return vendorName(type) === 'tool.exited' ? ownString(data, 'task') : undefined;
+}
+
 function toCall(id: string, data: JsonObject | undefined, startedAt: number): Call {
   const subagent = ownString(data, 'subagent');
   return { id, subagent, digest: ownString(data, 'args_digest'), startedAt };
@@ -139,6 +144,7 @@ function toCall(id: string, data: JsonObject | undefined, startedAt: number): Ca
 
 function withCallId(event: RecordedEvent, id: string): RecordedEvent {
   const { tool, data } = event;
+  if (taskOf(event) !== undefined) return { ...event, data: { ...data, task: id } };
   const hasId = callIdOf(data) !== undefined;
   return defined({
     ...event,

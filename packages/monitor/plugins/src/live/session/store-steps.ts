@@ -122,7 +122,7 @@ async function* toEvents(
       // Only the live adapter has seen the calls, so only it can tell apart those that share an id.
       if (
         record.session === session &&
-        record.events.some(({ data }) => data?.tool !== undefined)
+        record.events.some(({ data }) => (data?.tool ?? data?.task) !== undefined)
       ) {
         await hookIngest.add(record, (live) => {
           record = live.withStoredCallIds(record);

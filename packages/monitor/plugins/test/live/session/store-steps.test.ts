@@ -2,6 +2,7 @@ import '@aepkit/testkit/home-guard';
 
 import { adapter as codex } from '@aepkit/adapters/codex';
 import { AdapterError, type HookAdapter, type TranscriptStep } from '@aepkit/adapters/kit';
+import { own } from '@aepkit/utils';
 import { expect, it, vi } from 'vitest';
 
 import type { SavedSession } from '../../../src/live/session/saved-sessions.js';
@@ -112,34 +113,41 @@ it('lines that hooks already cover touch neither the history nor the spools', as
   expect(flushSpools).not.toHaveBeenCalled();
 });
 
-it('a status from the transcript goes to the call that had its id at the time', async () => {
-  const live = codex.create({ host: 'box' });
-  const common = { session_id: 's', turn_id: 'r' };
-  const ids = [10, 20].map((time) => {
-    const call = { ...common, tool_use_id: 'call_0', tool_name: 'Bash', tool_input: { time } };
-    const events = ['PreToolUse', 'PostToolUse'].flatMap((name) =>
-      live.handle({ ...call, hook_event_name: name }, { time }),
-    );
-    return events.find(({ event }) => event.type === 'tool.requested')?.event.data?.tool;
-  });
-  const append = vi.spyOn(live, 'append');
-  const deps = {
-    ...createFakes().deps,
-    createAdapter: () => codex.create({ host: 'box', namedRuns: true }),
-    readStep: ({ payload, time, events }, adapter, options) =>
-      Promise.resolve(adapter.read(payload, { ...options, time, events })),
-    hookIngest: { add: async (_name, create) => await create(live) },
-  } satisfies TranscriptDeps;
-  vi.mocked(deps.history.sessions).mockResolvedValue([{ agent: 'codex', firstTime: 0 }] as never);
-  const data = { tool: { name: 'Bash', call_id: 'call_0' }, status: 'error' };
-  const steps = [11, 21].map((time) => ({
-    id: 'status r call_0',
-    time,
-    payload: { ...common, hook_event_name: 'Status' },
-    events: [{ type: 'x.codex.tool.status' as const, data }],
-  }));
+it.for([
+  ['status', { tool: { name: 'Bash', call_id: 'call_0' }, status: 'error' }],
+  ['exited', { task: 'call_0', exit_code: 1 }],
+] as const)(
+  'tool.%s from the transcript goes to the call that had its id',
+  async ([name, data]) => {
+    const live = codex.create({ host: 'box' });
+    const common = { session_id: 's', turn_id: 'r' };
+    const idOf = (event: { data?: object | undefined }) =>
+      own(own(event.data, 'tool'), 'call_id') ?? own(event.data, 'task');
+    const ids = [10, 20].map((time) => {
+      const call = { ...common, tool_use_id: 'call_0', tool_name: 'Bash', tool_input: { time } };
+      const events = ['PreToolUse', 'PostToolUse'].flatMap((name) =>
+        live.handle({ ...call, hook_event_name: name }, { time }),
+      );
+      return idOf(events.find(({ event }) => event.type === 'tool.requested')!.event);
+    });
+    const append = vi.spyOn(live, 'append');
+    const deps = {
+      ...createFakes().deps,
+      createAdapter: () => codex.create({ host: 'box', namedRuns: true }),
+      readStep: ({ payload, time, events }, adapter, options) =>
+        Promise.resolve(adapter.read(payload, { ...options, time, events })),
+      hookIngest: { add: async (_name, create) => await create(live) },
+    } satisfies TranscriptDeps;
+    vi.mocked(deps.history.sessions).mockResolvedValue([{ agent: 'codex', firstTime: 0 }] as never);
+    const steps = [11, 21].map((time) => ({
+      id: 'status r call_0',
+      time,
+      payload: { ...common, hook_event_name: 'Status' },
+      events: [{ type: `x.codex.tool.${name}` as const, data }],
+    }));
 
-  await storeUnreported(deps, { ...SAVED, agent: 'codex' }, steps);
-  expect(ids[0]).not.toEqual(ids[1]);
-  expect(append.mock.calls[0]?.[1].map((event) => event.data?.tool)).toEqual(ids);
-});
+    await storeUnreported(deps, { ...SAVED, agent: 'codex' }, steps);
+    expect(ids[0]).not.toEqual(ids[1]);
+    expect(append.mock.calls[0]?.[1].map(idOf)).toEqual(ids);
+  },
+);
