@@ -1,4 +1,5 @@
 import type { JsonObject } from '@aepkit/envelope';
+import { UNREPORTED } from '@aepkit/model/activity/vendor-events';
 import { isObject } from '@aepkit/utils';
 
 import {
@@ -10,6 +11,7 @@ import {
   findTaskReport,
   firstString,
   hasText,
+  type HookEvent,
   messageEvent,
   messageText,
   modelEvent,
@@ -50,6 +52,17 @@ import { TokenCounter, withUniqueId } from './transcript-tokens.js';
 
 /** How soon the agent leaves the session after a plan is approved with "clear context". */
 const HANDOVER_MS = 3000;
+/** The stop reasons that we know, and whether they end the turn. Some gateways send `stop`. */
+const ENDS_TURN: ReadonlyMap<string, boolean> = new Map([
+  ['end_turn', true],
+  ['stop', true],
+  ['stop_sequence', true],
+  ['max_tokens', true],
+  ['model_context_window_exceeded', true],
+  ['refusal', true],
+  ['tool_use', false],
+  ['pause_turn', false],
+]);
 
 /**
  * Converts one Claude Code session's transcript lines to the equivalent hook calls. Subagent lines
@@ -58,6 +71,7 @@ const HANDOVER_MS = 3000;
 export class TranscriptSession {
   /** How many responses were skipped as copies. */
   copies = 0;
+  unknownValues = 0;
   readonly #session: string;
   #starts = new TurnStarts();
   /** Whether lines record their parents. If not, every prompt would look like a rewind. */
@@ -98,6 +112,7 @@ export class TranscriptSession {
   #title: Title | undefined;
   /** Whether the latest turn has finished, so that only a hook can make the agent continue. */
   #hasStopped = false;
+  #isReasonUnknown = false;
   #closedPlan: ClosedPlan | undefined;
 
   constructor(session: string) {
@@ -250,12 +265,16 @@ export class TranscriptSession {
     return [...this.#startTurn(), ...this.#cancelTurn(time)];
   }
 
-  #cancelTurn(time: number): readonly TranscriptStep[] {
+  #cancelTurn(
+    time: number,
+    hook = 'Interrupt',
+    event: HookEvent = { type: 'run.cancelled', data: { by: 'user' } },
+  ): readonly TranscriptStep[] {
+    this.#isReasonUnknown = false;
     const steps = [...this.#tokens.flush(), ...this.#reportLastMessage()];
     if (this.#state !== 'open') return steps;
     this.#state = 'idle';
-    const event = { type: 'run.cancelled', data: { by: 'user' } } as const;
-    return [...steps, this.#step('Interrupt', { id: this.#endId, time, event })];
+    return [...steps, this.#step(hook, { id: this.#endId, time, event })];
   }
 
   #readUser(line: JsonObject, time: number): readonly TranscriptStep[] {
@@ -394,11 +413,16 @@ export class TranscriptSession {
     ];
 
     // A response can span several lines. Wait for the text, which becomes the summary.
-    const isLast =
-      typeof message.stop_reason === 'string' &&
-      message.stop_reason !== 'tool_use' &&
-      message.stop_reason !== 'pause_turn';
+    const isLast = this.#readStopReason(message);
     return isLast && text !== undefined ? [...steps, ...this.#endTurn()] : steps;
+  }
+
+  /** Returns whether a response ends its turn. After an unknown reason, more may follow. */
+  #readStopReason(message: JsonObject): boolean {
+    const reason = ownString(message, 'stop_reason');
+    this.#isReasonUnknown = reason !== undefined && !ENDS_TURN.has(reason);
+    if (this.#isReasonUnknown) this.unknownValues += 1;
+    return ENDS_TURN.get(reason ?? '') === true;
   }
 
   #skipCopy({ id }: JsonObject): readonly TranscriptStep[] {
@@ -466,6 +490,11 @@ export class TranscriptSession {
    * cancels it.
    */
   #endTurn(): readonly TranscriptStep[] {
+    if (this.#isReasonUnknown) {
+      // As a `Stop`, it's left to the hook in a live session.
+      const event = { type: 'run.cancelled', subject: UNREPORTED, data: {} } as const;
+      return this.#cancelTurn(this.#lastMessage?.time ?? this.#time, 'Stop', event);
+    }
     const steps = this.#tokens.flush();
     const last = this.#lastMessage;
     const isRepeated = this.#hasStopped;

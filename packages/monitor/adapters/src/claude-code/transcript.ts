@@ -119,6 +119,10 @@ class Reader implements TranscriptReader {
     return [...this.#sessions.values()].reduce((sum, { copies }) => sum + copies, 0);
   }
 
+  get unknownValues(): number {
+    return [...this.#sessions.values()].reduce((sum, each) => sum + each.unknownValues, 0);
+  }
+
   #getOrCreateSession(id: string): TranscriptSession {
     const session = this.#sessions.get(id) ?? new TranscriptSession(id);
     this.#sessions.set(id, session);

@@ -31,3 +31,19 @@ it.each([
   };
   expect(adapter.create({ host: 'laptop' }).handle(payload)[0]?.event.type).toBe(type);
 });
+
+it.each([
+  ['success', 'tool.completed', undefined],
+  ['failure', 'tool.failed', undefined],
+  ['postponed', 'tool.completed', 'unknown'],
+  [undefined, 'tool.completed', 'unknown'],
+])('a result of the type %s gives %s with the status %s', (resultType, type, status) => {
+  const payload = {
+    session_id: 's',
+    hook_event_name: 'PostToolUse',
+    tool_name: 'Bash',
+    tool_result: { result_type: resultType, text_result_for_llm: 'ok' },
+  };
+  const event = adapter.create({ host: 'laptop' }).handle(payload)[0]?.event;
+  expect([event?.type, event?.data?.status]).toEqual([type, status]);
+});

@@ -289,3 +289,20 @@ it.each([
   endCall(calls, 'c', { isError: false, text: '3 passed', metadata });
   expect(hooks.at(-1)).toBe(hook);
 });
+
+it.each([
+  ['succeeded', { hook_event_name: 'Stop' }],
+  ['postponed', { hook_event_name: 'Interrupt', is_unknown: true }],
+])('an imported turn of OpenCode 2 with the outcome %s ends with %j', (outcome, end) => {
+  const calls = importedCalls([
+    { type: 'user', text: 'Go', time: { created: LATER } },
+    {
+      type: 'assistant',
+      content: [{ type: 'text', text: 'Half' }],
+      finish: 'stop',
+      time: { created: LATER + 1, completed: LATER + 2 },
+    },
+    { type: 'idle', outcome, time: { created: LATER + 3 } },
+  ]);
+  expect(calls.at(-1)).toMatchObject(end);
+});

@@ -16,7 +16,7 @@ import {
   writeDatabase,
   writeText,
 } from './imported-home.js';
-import { copilot, gemini, type Lines, opencode, pi, qwen } from './transcript-lines.js';
+import { claude, copilot, gemini, type Lines, opencode, pi, qwen } from './transcript-lines.js';
 
 useImports();
 
@@ -66,6 +66,22 @@ it.for(Object.entries(CALLS))(
     expect(await runImport()).toMatchObject({ unknownLines: 1 });
     expect((await show(known)).calls).toMatchObject([{ outcome: 'completed' }]);
     expect((await show(unknown)).calls).toMatchObject([{ outcome: 'unfinished' }]);
+  },
+);
+
+it.for([
+  [['end_turn'], 'finished', 0],
+  [['deferred'], 'unfinished', 1],
+  [['deferred', 'end_turn'], 'finished', 1],
+] as const)(
+  'a turn of Claude Code with the stop reasons %j is %s',
+  async ([reasons, outcome, unknownLines]) => {
+    const s = claude();
+    const answers = reasons.map((stop, index) => s.answer(2 + index, { stop }));
+    write(s.file, s.user(1, 'Go'), answers, s.user(10, 'Again'), s.answer(11));
+    expect(await runImport()).toMatchObject({ unknownLines });
+    const turns = (await show(s)).turns.toSorted((a, b) => a.number - b.number);
+    expect(turns).toMatchObject([{ outcome }, { outcome: 'finished' }]);
   },
 );
 
