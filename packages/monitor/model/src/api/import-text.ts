@@ -55,12 +55,13 @@ export async function loadImportNote(client: Pick<Client, 'call'>): Promise<stri
 /** Returns what an import has stored, in one or two sentences. */
 export function describeResult(progress: ImportProgress): string {
   const { sessions, turns, calls, inputTokens, outputTokens, events, eventsWithText } = progress;
-  const tokens = (inputTokens + outputTokens).toLocaleString('en');
+  const total = inputTokens + outputTokens;
+  const tokens = total === 0 ? 'no token counts' : `${total.toLocaleString('en')} tokens`;
   const hasNewData = eventsWithText === 0 ? events > 0 : sessions + turns + calls > 0;
   const parts: string[] = [];
   if (hasNewData) {
     parts.push(
-      `Imported ${formatCount(sessions, 'session')} with ${formatCount(turns, 'turn')}, ${formatCount(calls, 'tool call')} and ${tokens} tokens.`,
+      `Imported ${formatCount(sessions, 'session')} with ${formatCount(turns, 'turn')}, ${formatCount(calls, 'tool call')} and ${tokens}.`,
     );
   }
   if (eventsWithText > 0) {
