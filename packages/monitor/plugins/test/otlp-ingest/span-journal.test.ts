@@ -3,7 +3,8 @@ import '@aepkit/testkit/home-guard';
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
-import { DATA_LAYOUT, HISTORY } from '@aepkit/history/storage';
+import { HISTORY } from '@aepkit/history/storage';
+import { DATA_LAYOUT } from '@aepkit/history/storage/data-folder';
 import { tempDir } from '@aepkit/testkit';
 import { expect, it } from 'vitest';
 
