@@ -8,6 +8,7 @@ import { fillJsonl } from './jsonl.ts';
 import { fillMonitor } from './monitor.ts';
 import { fillPage } from './page.ts';
 import { fillPostgres } from './postgres.ts';
+import { fillSpans } from './spans.ts';
 
 type Fill = (home: Home) => Promise<Filled>;
 
@@ -16,6 +17,7 @@ export const STORES: ReadonlyMap<string, Fill> = new Map<string, Fill>([
   ['postgres', fillPostgres],
   ['jetstream', fillJetStream],
   ['monitor', fillMonitor],
+  ['spans', fillSpans],
   ['hooks', fillHooks],
   ['emitter', fillEmitter],
   ['jsonl', fillJsonl],
