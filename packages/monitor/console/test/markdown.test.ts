@@ -66,5 +66,25 @@ it.for([
   ['shop.example', 'https://evil.example/shop.example', true],
   ['shop.example', '//evil.example/shop.example', true],
 ] as const)('the link [%s](%s) shows its target: %s', ([label, target, isShown]) => {
-  expect(render(`[${label}](${target})`).includes(`${label} (`)).toBe(isShown);
+  expect(
+    render(`[${label}](${target})`)
+      .replace(/<[^>]*>/g, '')
+      .includes(`(${target})`),
+  ).toBe(isShown);
+});
+
+it.each([
+  'I edited __init__.py so handlers[name](payload) returns 2*3*4.',
+  'It calls self.__init__(x), on[event_name](event) and a**b**c.',
+  'See [the notes](docs/pay.md).',
+])('the Markdown %j is shown as typed', (text) => {
+  expect(render(text).replaceAll('<wbr/>', '')).toBe(`<p>${text}</p>`);
+});
+
+it.for([
+  ['It is __done__. *Really* (**2**).', 'It is <b>done</b>. <em>Really</em> (<b>2</b>).'],
+  ['**Edit __init__.py**', '<b>Edit __init__.py</b>'],
+  ['这是**API**文档', '这是<b>API</b>文档'],
+] as const)('the Markdown %j keeps its emphasis', ([text, html]) => {
+  expect(render(text)).toBe(`<p>${html}</p>`);
 });

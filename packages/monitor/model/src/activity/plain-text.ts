@@ -7,9 +7,9 @@ const RULE = /^[\s|:]*[-=*_]{3}[-=*_\s|:]*$/;
 /** Markers for quotes, headings, list items and checkboxes. */
 const BLOCK_MARKS = /^\s*(?:>\s?){0,8}(?:#{1,6}\s+|[-*+]\s+(?:\[[ xX]\]\s+)?)?/;
 const TABLE_ROW = /^\|(.*)\|\s*$/;
-/** Code, links and emphasis, but not `__init__`, `2*3*4` or `src/**`. */
+/** Code, links and emphasis, but not `__init__`, `2*3*4`, `src/**` or `handlers[name](payload)`. */
 const INLINE =
-  /(`{1,2})([^`].{0,300}?)\1|!?\[([^[\]]{0,300})\]\(([^()\s]{1,500})\)|(?<![\w*/\\])(\*{1,3}|~~|_)([^\s*_/.].{0,300}?)(?<=[^\s*])\5(?![\w*])/g;
+  /(`{1,2})([^`].{0,300}?)\1|(?<![a-zA-Z\d\])])!?\[([^[\]]{0,300})\]\(([^()\s]{1,500})\)|(?<![\w*/\\])(\*{1,3}|~~|_)([^\s*_/.].{0,300}?)(?<=[^\s*])\5(?![\w*])/g;
 
 /** Removes Markdown syntax. Code is left alone, and web links keep their URL. */
 export function toPlainText(markdown: string): string {

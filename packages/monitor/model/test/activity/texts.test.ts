@@ -48,6 +48,7 @@ describe('findSearchText', () => {
     ['| a | b |\n|---|:-:|\n| 1 | [2](https://x.example) |', ' a · b 1 · 2 (https://x.example) '],
     ['```py\n# keep **this**\n```\n`**kwargs` too', '# keep **this** **kwargs too'],
     ['__init__ has 2*3*4 in src/**/*.ts and a_b_c', '__init__ has 2*3*4 in src/**/*.ts and a_b_c'],
+    ['so handlers[name](payload) runs', 'so handlers[name](payload) runs'],
   ])('reads the Markdown %j as %j, but leaves output alone', (markdown, text) => {
     expect(findSearchText(eventOf('run.finished', { summary: markdown }))?.text).toBe(text);
     const output = findSearchText(eventOf('tool.completed', { result: markdown }));
