@@ -26,6 +26,14 @@ await postEvents(monitor, [
   { type: 'run.finished', run: 'r2', data: {} },
   // The heading shows the latest prompt, whichever turn is selected.
   { type: 'run.started', run: 'r3', data: { prompt: 'Thanks' } },
+  {
+    type: 'tool.requested',
+    run: 'r3',
+    data: {
+      tool: { name: 'Agent', call_id: 'audit' },
+      args_redacted: { description: 'Audit', prompt: 'Inspect the ledger' },
+    },
+  },
 ]);
 
 const show = (...flags: string[]) => aep.run(['show', 's1', ...flags]);
@@ -95,3 +103,8 @@ it.each(['text', 'markdown'])(
     expect([code, stdout]).toEqual([0, expect.not.stringContaining("wasn't saved")]);
   },
 );
+
+it("show lists a subagent's task only with --calls", async () => {
+  expect((await show('--calls')).stdout).toMatch(/Subagent: Audit[^]*Inspect the ledger/);
+  expect((await show()).stdout).not.toContain('Inspect the ledger');
+});

@@ -54,6 +54,14 @@ it('without a hit, a call starts closed and opens on its first lines', async ({ 
   expect(pageText()).toMatch(/Show 2,971 more lines$/);
 });
 
+it('an open subagent shows its task', async () => {
+  const call = { ...CALL, tool: 'Agent', text: 'Inspect the ledger' };
+  await showItem({ kind: 'subagent', call, title: 'Audit', text: null, count: 0, ms: null });
+  expect(pageText()).not.toContain('Inspect the ledger');
+  await click(screen.getByRole('button', { expanded: false }));
+  expect(pageText()).toContain('Inspect the ledger');
+});
+
 it('a hit loads all of a long message', async ({ monitor }) => {
   const item = { id: 'a', kind: 'prompt', text: LONG, chars: LONG.length };
   monitor.respond(CONVERSATION, { items: [item] });

@@ -207,6 +207,7 @@ function Step({ sessionId, item }: ItemProps<StepItem>) {
       {item.kind === 'call' && item.count === 1 && <CallDetails call={item.call} />}
       {'count' in item && (item.kind !== 'call' || item.count > 1) && (
         <IsWhole value={false}>
+          {item.kind === 'subagent' && <CallStep call={item.call} />}
           <Calls sessionId={sessionId} item={item} />
         </IsWhole>
       )}
