@@ -64,10 +64,16 @@ it.for<[name: string, tool: string, result: unknown, shown: string]>([
 
 it.for<[name: string, tool: string, result: unknown, shown: string]>([
   [
-    'stderr and a cut',
+    'stderr',
     'Bash',
-    { ...QUIET, stdout: 'one', stderr: 'slow', interrupted: true, persistedOutputPath: '/rest' },
-    'one\n\nstderr: slow\ninterrupted: true\npersistedOutputPath: /rest',
+    { ...QUIET, stdout: 'one', stderr: 'slow', interrupted: true },
+    'one\n\nstderr: slow\ninterrupted: true',
+  ],
+  [
+    'a cut',
+    'Bash',
+    { ...QUIET, stdout: 'on', persistedOutputPath: '/rest', persistedOutputSize: 62_669 },
+    'on\n\nThe agent cut this output short, and saved the rest in /rest',
   ],
   [
     'a failing exit status',
