@@ -10,6 +10,7 @@ import { useLoad } from '../../data/load.js';
 import { usePages } from '../../data/pages.js';
 import { api } from '../../data/source.js';
 import { formatNumber, visible } from '../../lib/format.js';
+import { isPhone } from '../../lib/hooks.js';
 import { readChoice, readQuery, sessionHref, setQuery } from '../../lib/route.js';
 import { settingHref } from '../../shell/settings-tabs.js';
 import { Button } from '../../ui/button.js';
@@ -20,6 +21,8 @@ import { useScrollRestoration } from './scroll-restoration.js';
 import type { Selection } from './selection.js';
 
 const CODE_PLACES: readonly string[] = ['command', 'path', 'output', 'error'];
+/** A phone has room for about 30 characters of a hit, so few may precede the match. */
+const PHONE_LEAD = /.{10}$/su;
 
 interface ResultsProps {
   readonly filter: SessionFilter;
@@ -97,6 +100,7 @@ function Hits({ session: { sessionId }, hits, count, isCapped }: SearchResult) {
         const isEdit =
           (place === 'path' || place === 'output') && findToolAction(tool ?? '') === 'edit';
         const word = matches[0] && text.slice(...matches[0]);
+        const from = isPhone.value ? text.slice(0, matches[0]?.[0] ?? 0).search(PHONE_LEAD) : 0;
         const Text = CODE_PLACES.includes(place) ? 'code' : 'bdi';
         return (
           <a
@@ -106,7 +110,8 @@ function Hits({ session: { sessionId }, hits, count, isCapped }: SearchResult) {
           >
             <span class="small dim">{isEdit ? 'Edit' : PLACE_NAMES[place]}</span>{' '}
             <Text class="cut">
-              <Highlight text={text} matches={matches} />
+              {from > 0 && '…'}
+              <Highlight text={text} matches={matches} from={Math.max(0, from)} />
             </Text>
           </a>
         );
@@ -121,9 +126,15 @@ function Hits({ session: { sessionId }, hits, count, isCapped }: SearchResult) {
   );
 }
 
-function Highlight({ text, matches }: { text: string; matches: SearchResult['titleMatches'] }) {
+interface HighlightProps {
+  readonly text: string;
+  readonly matches: SearchResult['titleMatches'];
+  readonly from?: number;
+}
+
+function Highlight({ text, matches, from = 0 }: HighlightProps) {
   const parts = matches.map(([start, end], index) => [
-    visible(text.slice(matches[index - 1]?.[1] ?? 0, start)),
+    visible(text.slice(matches[index - 1]?.[1] ?? from, start)),
     <mark>{visible(text.slice(start, end))}</mark>,
   ]);
   return <>{[parts, visible(text.slice(matches.at(-1)?.[1] ?? 0))]}</>;
