@@ -26,6 +26,31 @@ it('a long here-document with some substitutions is read in full', () => {
 });
 
 it.each([
+  ["<<'EOF'", 250, 'EOF'],
+  ['<<EOF', 250, 'EOF'],
+  ['<<- "END"', 250, '\tEND'],
+  ['<<EOF', 10_000, 'EOF'],
+])('the commands after %s with %i lines of substitutions are read', (start, lines, end) => {
+  const body = 'const text = `${first} and some more words here`;\n'.repeat(lines);
+  const line = `cat > a.ts ${start}\n// Title\n${body}${end}\nnpm test && git commit -m x`;
+  expect(read(line)).toEqual(['cat', 'npm test!', 'git commit -m x!']);
+  expect(parseShell(line)[0]?.document).toEqual({ firstLine: '// Title' });
+});
+
+it.each([
+  ['line continuations', (count: number) => `echo ${'$\\\n(a) '.repeat(count)}`],
+  ['Windows line continuations', (count: number) => `echo ${'$\\\r\n(a) '.repeat(count)}`],
+  ['quotes', (count: number) => `bash -c 'echo ${"$''(a) ".repeat(count)}'`],
+  [
+    'several scripts',
+    (count: number) => `bash -c 'echo ${"$''(a) ".repeat(count / 2)}';`.repeat(2),
+  ],
+])('substitutions that are split by %s count towards the limit', (_, build) => {
+  expect(read(`${build(10)}\nnpm test`).at(-1)).toBe('npm test!');
+  expect(read(`${build(1000)}\nnpm test`)).not.toContain('npm test!');
+});
+
+it.each([
   ['has a syntax error', 'echo "open'],
   ['is nested too deeply', `${'( '.repeat(40)}make${' )'.repeat(40)}`],
   ['has too many commands', `${'make && '.repeat(200)}make`],
