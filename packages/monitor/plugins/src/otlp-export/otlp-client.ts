@@ -53,6 +53,8 @@ interface ExportResult extends Rejection {
   readonly retryAfterMs: number;
 }
 
+type Encode<T> = (items: readonly T[], encoding: Encoding) => Uint8Array;
+
 /** The client side of OTLP over HTTP, for one signal. */
 export class OtlpClient {
   /** Counts of spans or log records since startup. */
@@ -62,6 +64,9 @@ export class OtlpClient {
   readonly #logger: Logger;
   readonly #closing: AbortSignal;
   #lastReason: string | undefined;
+  /** A request with one item that the receiver has accepted. */
+  #acceptedBody: Uint8Array | undefined;
+  #guesses = 0;
 
   constructor(settings: ExportSettings, logger: Logger, closing: AbortSignal) {
     this.#settings = settings;
@@ -75,10 +80,7 @@ export class OtlpClient {
    *
    * @throws Error if the whole batch should be retried
    */
-  async send<T>(
-    items: readonly T[],
-    encode: (items: readonly T[], encoding: Encoding) => Uint8Array,
-  ): Promise<void> {
+  async send<T>(items: readonly T[], encode: Encode<T>): Promise<void> {
     const parts = items.length === 0 ? [] : [items];
     const rejectedParts: (readonly T[])[] = [];
     let hasAccepted = false;
@@ -90,6 +92,7 @@ export class OtlpClient {
         hasAccepted = true;
         rejectedInARow = 0;
         this.#recordResult(part.length, result);
+        if (result.rejected === 0) this.#acceptedBody = encode(part.slice(0, 1), 'protobuf');
       } else if (!ITEM_STATUSES.has(status)) {
         throw new ReceiverError(result);
       } else if (part.length > 1) {
@@ -100,9 +103,9 @@ export class OtlpClient {
         rejectedInARow += 1;
         const isStreak = rejectedInARow >= MAX_REJECTED_IN_A_ROW;
         if (status === 413 || (parts.length > 0 && !isStreak)) continue;
-        // A 500 may also be an outage, so it only counts against an item while others get through.
-        if (status === 500 && (!hasAccepted || isStreak)) throw new ReceiverError(result);
-        await this.#probe(encode([], 'protobuf'), result, hasAccepted);
+        if (!(await this.#probe(items, encode, { status, hasAccepted, isStreak }))) {
+          throw new ReceiverError(result);
+        }
         rejectedInARow = 0;
       }
     }
@@ -118,12 +121,30 @@ export class OtlpClient {
   }
 
   /**
-   * An empty request distinguishes bad items, which must not block the export forever, from a
-   * receiver that rejects everything, for example over a missing header.
+   * Tells bad items, which must not block the export forever, from a receiver that rejects
+   * everything, for example over a missing header. Returns whether the receiver works.
    */
-  async #probe(empty: Uint8Array, rejection: ExportResult, hasAccepted: boolean): Promise<void> {
-    if (hasAccepted && rejection.status !== 500) return;
-    if ((await this.#post(empty)).status >= 300) throw new ReceiverError(rejection);
+  async #probe<T>(
+    items: readonly T[],
+    encode: Encode<T>,
+    { status, hasAccepted, isStreak }: { status: number; hasAccepted: boolean; isStreak: boolean },
+  ): Promise<boolean> {
+    if (status !== 500) return hasAccepted || this.#accepts(encode([], 'protobuf'));
+    // A 500 may be an outage, in which an empty request can still succeed. Probing with an item
+    // duplicates it, so a few rejections alone wait for the retry.
+    if (!hasAccepted && !isStreak) return false;
+    if (this.#acceptedBody !== undefined && (await this.#accepts(this.#acceptedBody))) return true;
+    // There may be no accepted item, or it may have expired. Each retry tries another from the end.
+    const index = items.length - 1 - (this.#guesses % items.length);
+    this.#guesses += 1;
+    const body = encode(items.slice(index, index + 1), 'protobuf');
+    if (!(await this.#accepts(body))) return false;
+    this.#acceptedBody = body;
+    return true;
+  }
+
+  async #accepts(body: Uint8Array): Promise<boolean> {
+    return (await this.#post(body)).status < 300;
   }
 
   /** OTLP forbids resending the items rejected in a partial success. */
