@@ -104,6 +104,7 @@ it('a notice during a turn is not stored as a prompt', () => {
 
 it.each([
   ['\n\n<pasted_content id="2b90">\na\nb\n</pasted_content id="2b90">\n\n Why?', 'a\nb\n\n Why?'],
+  ['\n\n<pasted_content id="1">\n    a\n    b\n</pasted_content id="1">\n', '    a\n    b'],
   ['See\n<pasted_content id="1">\na\n</pasted_content id="1">', 'See\na'],
   [' What is <pasted_content id="1">?', ' What is <pasted_content id="1">?'],
 ])('a prompt loses only the tags around a paste: %j', (text, prompt) => {
@@ -116,7 +117,13 @@ it.each([
   '2 background agents were stopped by the user: "Audit", "Review".',
 ])('a notice needs no tag, but a person can still ask about it: %s', (notice) => {
   expect(promptEvent(notice).data?.trigger).toBe('agent');
-  for (const prompt of [`${notice} Why?`, `Explain: ${notice}`]) {
+  for (const prompt of [
+    `${notice} Why?`,
+    `Explain: ${notice}`,
+    `${notice}\n\nThat was me. Please restart only "Audit".`,
+    `${notice} Restart "Audit".`,
+    `${notice} I doubt that "Lint" was stopped by the user.`,
+  ]) {
     expect(promptEvent(prompt).data).toEqual({ trigger: 'user', prompt });
   }
 });
