@@ -67,6 +67,7 @@ export class OtlpClient {
   /** A request with one item that the receiver has accepted. */
   #acceptedBody: Uint8Array | undefined;
   #guesses = 0;
+  #isRetry = false;
 
   constructor(settings: ExportSettings, logger: Logger, closing: AbortSignal) {
     this.#settings = settings;
@@ -81,9 +82,20 @@ export class OtlpClient {
    * @throws Error if the whole batch should be retried
    */
   async send<T>(items: readonly T[], encode: Encode<T>): Promise<void> {
+    try {
+      await this.#bisect(items, encode);
+      this.#isRetry = false;
+    } catch (error) {
+      this.#isRetry = true;
+      throw error;
+    }
+  }
+
+  async #bisect<T>(items: readonly T[], encode: Encode<T>): Promise<void> {
     const parts = items.length === 0 ? [] : [items];
     const rejectedParts: (readonly T[])[] = [];
     let hasAccepted = false;
+    let mayBeDown = false;
     let rejectedInARow = 0;
     for (let part = parts.pop(); part !== undefined; part = parts.pop()) {
       const result = await this.#post(encode(part, 'protobuf'));
@@ -100,12 +112,14 @@ export class OtlpClient {
         parts.push(part.slice(middle), part.slice(0, middle));
       } else {
         rejectedParts.push(part);
+        mayBeDown ||= status === 500;
         rejectedInARow += 1;
         const isStreak = rejectedInARow >= MAX_REJECTED_IN_A_ROW;
-        if (status === 413 || (parts.length > 0 && !isStreak)) continue;
-        if (!(await this.#probe(items, encode, { status, hasAccepted, isStreak }))) {
+        if ((status === 413 && !mayBeDown) || (parts.length > 0 && !isStreak)) continue;
+        if (!(await this.#probe(items, encode, { mayBeDown, hasAccepted, isStreak }))) {
           throw new ReceiverError(result);
         }
+        hasAccepted ||= mayBeDown;
         rejectedInARow = 0;
       }
     }
@@ -127,13 +141,15 @@ export class OtlpClient {
   async #probe<T>(
     items: readonly T[],
     encode: Encode<T>,
-    { status, hasAccepted, isStreak }: { status: number; hasAccepted: boolean; isStreak: boolean },
+    { mayBeDown, hasAccepted, isStreak }: Record<'mayBeDown' | 'hasAccepted' | 'isStreak', boolean>,
   ): Promise<boolean> {
-    if (status !== 500) return hasAccepted || this.#accepts(encode([], 'protobuf'));
+    if (!mayBeDown) return hasAccepted || this.#accepts(encode([], 'protobuf'));
     // A 500 may be an outage, in which an empty request can still succeed. Probing with an item
     // duplicates it, so a few rejections alone wait for the retry.
-    if (!hasAccepted && !isStreak) return false;
+    const isIsolated = hasAccepted || isStreak;
+    if (!isIsolated && !this.#isRetry) return false;
     if (this.#acceptedBody !== undefined && (await this.#accepts(this.#acceptedBody))) return true;
+    if (!isIsolated) return false;
     // There may be no accepted item, or it may have expired. Each retry tries another from the end.
     const index = items.length - 1 - (this.#guesses % items.length);
     this.#guesses += 1;
