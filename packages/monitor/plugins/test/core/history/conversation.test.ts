@@ -250,9 +250,10 @@ it('an export hides secrets before anything is cut, and the conversation keeps t
     ['tool.failed', { tool: { name: 'Bash', call_id: 'Bash' }, error: { message: cutAt(1000) } }],
     ...use('Write', { file_path: 'a.js', content: `use('${token}')\n` }, { type: 'create' }),
     ...runs('TOKEN=tool.requested make'),
-    ['tool.requested', { tool: { call_id: 'unnamed' } }, { subject: `send ${token}` }],
+    ['tool.requested', { tool: { call_id: 'unnamed' } }, { subject: `API_KEY=lily-9981 ${token}` }],
+    say('It took lily-9981'),
   );
-  const secrets = /ghp_Z|tiger|opensesame/;
+  const secrets = /ghp_Z|tiger|opensesame|lily/;
   expect(JSON.stringify(await api.call(CONVERSATION, { sessionId }))).toMatch(secrets);
   for (const route of [DOCUMENT, 'GET /api/sessions/{sessionId}/markdown'] as const) {
     const text = JSON.stringify(await api.call(route, { sessionId }));

@@ -39,7 +39,7 @@ export async function copyWithoutSecrets(
     if (chars > MAX_SESSION_CHARS) {
       throw new RouteError(413, 'too-large', 'the session is too large. Use: aep history export');
     }
-    redactor.learn(event.data);
+    redactor.learn([event.subject, event.data]);
     await slices.next();
   }
 
