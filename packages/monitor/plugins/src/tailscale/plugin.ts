@@ -47,7 +47,7 @@ export const tailscalePlugin = definePlugin({
 
       // The old address stays in the setting meanwhile, since removing it would unpair its phones.
       if (existingTunnel !== undefined) await closeTunnel(existingTunnel);
-      const tunnel = { url: await findFreeUrl(), target };
+      const tunnel = { url: await findFreeUrl(existingTunnel?.url), target };
       // Change the setting first, so that a key is required before anyone else can connect.
       await replaceUrl(existingTunnel?.url, tunnel.url);
       await tunnelState.save(tunnel);

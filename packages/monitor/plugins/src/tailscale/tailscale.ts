@@ -54,7 +54,7 @@ export function isInstalled(): Promise<boolean> {
  * Returns an unused tailnet URL for this machine. We never share a port, because other pages on the
  * same origin could use a phone's browser key.
  */
-export async function findFreeUrl(): Promise<string> {
+export async function findFreeUrl(preferredUrl?: string): Promise<string> {
   const { BackendState, Self, CertDomains } = await runJson<Status>(STATUS);
   if (BackendState !== 'Running') {
     throw tailscaleError('Tailscale is not connected. Run: tailscale up');
@@ -75,8 +75,11 @@ export async function findFreeUrl(): Promise<string> {
       ({ TCP, AllowFunnel }) =>
         TCP?.[port] !== undefined || AllowFunnel?.[`${host}:${port}`] === true,
     );
-  const port = PORTS.find((each) => !isTaken(each));
-  if (port !== undefined) return new URL(`https://${host}:${port}`).origin;
+  const urls = PORTS.filter((port) => !isTaken(port)).map(
+    (port) => new URL(`https://${host}:${port}`).origin,
+  );
+  const url = urls.find((each) => each === preferredUrl) ?? urls[0];
+  if (url !== undefined) return url;
   throw tailscaleError(
     `Tailscale is already serving other programs on ports ${PORTS.join(', ')}. Free one of them`,
   );

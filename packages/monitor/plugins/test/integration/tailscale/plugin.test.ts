@@ -72,11 +72,12 @@ it('repairing a tunnel keeps its phones, and closing it unpairs them', async () 
 
 it('a repair that fails keeps the address', async () => {
   const { tailscale, send, readConfig } = await start();
+  tailscale.set('serve.json', { TCP: { 443: {} } });
   await send('PUT');
   tailscale.set('serve.json', {});
   tailscale.set('denied', {});
   expect(await send('PUT')).toHaveProperty('error');
-  expect(await readConfig()).toContain(ORIGIN);
+  expect(await readConfig()).toContain(`${ORIGIN}:8443`);
 });
 
 it('leaves its address alone if that leads to another program by now', async () => {
