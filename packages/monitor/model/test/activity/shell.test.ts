@@ -68,3 +68,9 @@ it.each(['$(', '<(', '${a:-', '$[', '<<a ', '(', 'f() ', 'coproc '])(
     expect(read(unit.repeat(100_000)).length).toBeLessThanOrEqual(200);
   },
 );
+
+it("a long script in bash -c doesn't pay for its text twice", () => {
+  const script = 'print(`${first} is one of the values in this line`);\n'.repeat(150);
+  const commands = parseShell(`bash -lc 'node -e "${script.replaceAll('`', '')}"; npm test'`);
+  expect(commands.at(-1)?.words).toEqual(['npm', 'test']);
+});
