@@ -75,6 +75,7 @@ it.for([
 
 it.each([
   'I edited __init__.py so handlers[name](payload) returns 2*3*4.',
+  'See __tests__/a.ts, obj.__dict__, src/**/*.ts and test/**/*.ts.',
   'It calls self.__init__(x), on[event_name](event) and a**b**c.',
   'See [the notes](docs/pay.md).',
 ])('the Markdown %j is shown as typed', (text) => {
@@ -82,7 +83,7 @@ it.each([
 });
 
 it.for([
-  ['It is __done__. *Really* (**2**).', 'It is <b>done</b>. <em>Really</em> (<b>2</b>).'],
+  ['It is __all done__. *Really* (**2**).', 'It is <b>all done</b>. <em>Really</em> (<b>2</b>).'],
   ['**Edit __init__.py**', '<b>Edit __init__.py</b>'],
   ['这是**API**文档', '这是<b>API</b>文档'],
 ] as const)('the Markdown %j keeps its emphasis', ([text, html]) => {
