@@ -20,6 +20,14 @@ export interface LocalServer {
    * Returns undefined if the proof fails or the caller isn't entitled to them.
    */
   proveOwner(file: string, url: string): Promise<string | undefined>;
+  /**
+   * Sends a request to the server that `findOwner` has found. An owner must use its loopback
+   * address, which a certificate for a host name doesn't cover.
+   */
+  fetch(
+    url: string,
+    request: OwnRequest,
+  ): Promise<{ readonly status: number; text(): Promise<string> }>;
   /** Returns whether the running server has a history that sessions can be deleted from. */
   hasHistory(): Promise<boolean>;
   /** Returns what to try when a server doesn't respond. */
@@ -33,6 +41,13 @@ export interface LocalServer {
   createScopeFilter(
     source: ScopeSource,
   ): Promise<((wire: WireEvent) => Promise<WireEvent | undefined>) | undefined>;
+}
+
+export interface OwnRequest {
+  readonly method: string;
+  readonly headers: Readonly<Record<string, string>>;
+  readonly body?: string;
+  readonly timeoutMs: number;
 }
 
 /** The server that knows each session's project. */

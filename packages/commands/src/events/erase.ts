@@ -1,14 +1,14 @@
 import { createInterface } from 'node:readline';
 
-import { formatCount, quoteWord } from '@aepkit/utils';
+import { formatCount, own, quoteWord } from '@aepkit/utils';
 
 import { clientCommand, CliError, UsageError } from '../command.js';
 import type { Context } from '../context.js';
 import { type Endpoint, findEndpoint } from '../endpoint.js';
 import { callRoute } from '../request.js';
 
-/** `fetch` waits no longer for a response's headers. */
-const TIMEOUT_MS = 300_000;
+/** A large customer's erasure can rewrite the whole store. */
+const TIMEOUT_MS = 3_600_000;
 
 interface Erased {
   readonly events: number;
@@ -32,8 +32,7 @@ export function eraseCommand(context: Context) {
         throw new UsageError('give a prefix such as cust-7/, without a *');
       }
       const endpoint = await findEndpoint(context, flags);
-      await assertOwnCollector(context, endpoint, prefix);
-      const found = await erase(context, endpoint, { prefix, dryRun: true });
+      const found = await count(context, endpoint, prefix);
       if (found.events > 0) {
         context.say(`found data in ${describe(found)} under ${quoteWord(prefix)}`);
         if (flags.yes !== true) await confirm(context);
@@ -44,20 +43,21 @@ export function eraseCommand(context: Context) {
     });
 }
 
-/** The server's own refusals can't say where to go instead. */
-async function assertOwnCollector(
-  { local }: Context,
-  { findAgain, hasLocalKey }: Endpoint,
-  prefix: string,
-): Promise<void> {
-  if (hasLocalKey === true) {
+/** A dry run. The server's own refusals can't say where to go instead. */
+async function count(context: Context, endpoint: Endpoint, prefix: string): Promise<Erased> {
+  if (endpoint.hasLocalKey === true) {
     throw new CliError(
       "if that server is a collector, set AEP_DATA to its data folder. A relay can't erase, but forgets its Events when it restarts",
     );
   }
-  if (findAgain === undefined || (await local?.hasHistory()) !== true) return;
-  const command = `aep history delete ${quoteWord(prefix.replace(/\/?$/, '/'))}`;
-  throw new CliError(`the monitor deletes whole sessions instead. Run: ${command}`);
+  try {
+    return await erase(context, endpoint, { prefix, dryRun: true });
+  } catch (error) {
+    const isOffered = own(own(error, 'cause'), 'error') !== 'not-offered';
+    if (isOffered || (await context.local?.hasHistory()) !== true) throw error;
+    const command = `aep history delete ${quoteWord(prefix.replace(/\/?$/, '/'))}`;
+    throw new CliError(`the monitor deletes whole sessions instead. Run: ${command}`);
+  }
 }
 
 async function erase(context: Context, endpoint: Endpoint, body: object): Promise<Erased> {

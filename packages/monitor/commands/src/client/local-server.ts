@@ -6,7 +6,7 @@ import { readVariable } from '@aepkit/config/internal';
 import { stateFolder } from '@aepkit/config/internal/folders';
 import { ownerTokenFile } from '@aepkit/history/storage/data-folder';
 import { findRunningServer, socketState } from '@aepkit/history/storage/running-server';
-import { nodeFetch } from '@aepkit/model/api/node';
+import { nodeFetch, type NodeFetchInit } from '@aepkit/model/api/node';
 import { defined } from '@aepkit/utils';
 
 import type { MonitorContext } from '../context.js';
@@ -21,8 +21,11 @@ export function findLocalServer(context: MonitorContext): LocalServer {
     return known;
   }
   const getTokenFile = (): string => ownerTokenFile(locate().data);
+  const fetchOwn = (url: string, init: NodeFetchInit) =>
+    nodeFetch(url, { ...init, isOwnServer: true });
   return {
     ownerTokenFile: getTokenFile,
+    fetch: fetchOwn,
     async findOwner(url) {
       const { data, port, hookSocket } = locate();
       const socket = await socketState(hookSocket, data);
@@ -47,7 +50,7 @@ export function findLocalServer(context: MonitorContext): LocalServer {
     async proveOwner(file, url) {
       // An agent keeps the owner token, which can only read and send Events.
       if (findRunningAgent() !== undefined) return undefined;
-      return (await proveOwner(file, { url, fetch: nodeFetch }))?.token;
+      return (await proveOwner(file, { url, fetch: fetchOwn }))?.token;
     },
     hasHistory: async () => (await findRunningServer(locate().data))?.isCollector !== true,
     unreachableAdvice: () =>

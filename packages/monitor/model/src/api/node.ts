@@ -27,6 +27,11 @@ export interface NodeFetchInit extends FetchInit {
    * @defaultValue 30_000
    */
   readonly timeoutMs?: number | undefined;
+  /**
+   * Set for the user's own server, which its data folder has named. At a loopback address, its
+   * certificate may then be for any host.
+   */
+  readonly isOwnServer?: boolean | undefined;
 }
 
 /**
@@ -38,7 +43,10 @@ export async function nodeFetch(address: string, init: NodeFetchInit): Promise<B
   const url = new URL(address);
   const http = process.getBuiltinModule(url.protocol === 'https:' ? 'node:https' : 'node:http');
   // The default agent may use a proxy, which must not get the owner token.
-  const agent = isLoopbackHost(url.hostname) ? new http.Agent() : undefined;
+  const options = init.isOwnServer === true ? { checkServerIdentity: () => undefined } : {};
+  const agent = isLoopbackHost(url.hostname)
+    ? new http.Agent({ keepAlive: false, ...options })
+    : undefined;
   const request = http.request(url, { method, headers, agent, signal });
 
   const timer = setTimeout(() => {
