@@ -21,8 +21,13 @@ export function findLocalServer(context: MonitorContext): LocalServer {
     return known;
   }
   const getTokenFile = (): string => ownerTokenFile(locate().data);
-  const fetchOwn = (url: string, init: NodeFetchInit) =>
-    nodeFetch(url, { ...init, isOwnServer: true });
+  /** Another user can listen at any other loopback address, to which `localhost` may also lead. */
+  async function fetchOwn(url: string, init: NodeFetchInit) {
+    const owner = await readOwnerToken(getTokenFile());
+    const { origin, hostname } = new URL(url);
+    const isOwnServer = hostname !== 'localhost' && URL.parse(owner?.url ?? '')?.origin === origin;
+    return await nodeFetch(url, { ...init, isOwnServer });
+  }
   return {
     ownerTokenFile: getTokenFile,
     fetch: fetchOwn,
