@@ -3,7 +3,7 @@ import '@aepkit/testkit/home-guard';
 import { expect, it } from 'vitest';
 
 import { resolveSettings } from '../src/index.js';
-import { describeSettings, flagHelp, settingsList } from '../src/reference.js';
+import { describeSettings, settingsList } from '../src/reference.js';
 import { collectorSettings } from './settings.js';
 
 it('the reference lists every setting with its names, default and range', () => {
@@ -16,12 +16,6 @@ it('the reference lists every setting with its names, default and range', () => 
       expect.stringMatching(/^ {2}data \(a folder per user\) /),
     ]),
   );
-});
-
-it('the help of a flag names its default', () => {
-  expect(flagHelp(collectorSettings['heartbeat-ms'])).toMatch(/ \(default: 15000 ms\)$/);
-  expect(flagHelp(collectorSettings.data)).toMatch(/ \(default: a folder per user\)$/);
-  expect(flagHelp(collectorSettings['token-file'])).not.toContain('(default');
 });
 
 it('the settings in force are listed with their origin, and never with a secret', () => {

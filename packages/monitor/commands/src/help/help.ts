@@ -1,10 +1,9 @@
 import { UsageError } from '@aepkit/commands';
-import { flagHelp, variableName } from '@aepkit/config/internal';
-import { collectSettings } from '@aepkit/endpoint/internal';
 import { Command, type CommandUnknownOpts } from '@commander-js/extra-typings';
 
 import { type MonitorContext } from '../context.js';
 import { WORDS } from './glossary.js';
+import { explainSettings } from './settings.js';
 
 export function helpCommand(context: MonitorContext) {
   const command = new Command('help')
@@ -44,16 +43,7 @@ function glossary(): readonly Entry[] {
 }
 
 async function loadEntries(context: MonitorContext): Promise<readonly Entry[]> {
-  const { monitor, collector } = await context.servers();
-  const all = { ...collectSettings(collector), ...collectSettings(monitor) };
-  const settings = Object.entries(all).flatMap(([key, setting]): Entry[] => {
-    const text = `Setting: ${flagHelp(setting)}\n  Set ${key} in ${context.settingsFile}, or the variable ${variableName(key, setting)}.`;
-    return [
-      { word: key, text },
-      { word: variableName(key, setting), text },
-    ];
-  });
-  return [...glossary(), ...settings, ...context.app.errorCodes()];
+  return [...glossary(), ...(await explainSettings(context)), ...context.app.errorCodes()];
 }
 
 async function printHelp(
