@@ -120,7 +120,7 @@ async function compareStoring({ task, goal, ...load }) {
   if (!load.hasText) return;
 
   const note = describeMultiple(watched, ours, 'without');
-  bench.cost('The same, with a live consumer', { unit: 'µs', ours: watched, note });
+  bench.cost(`${task}, with a live consumer`, { unit: 'µs', ours: watched, note });
   const { aepkit: peak, ...peaks } = memory;
   bench.cost('Peak memory with text', {
     unit: 'MB',

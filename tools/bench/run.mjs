@@ -1,7 +1,7 @@
 // Runs all benchmarks, or those whose name contains an argument, and prints a table at the end.
 //
 //   npm run bench -- [NAME…] [--json FILE] [--smoke] [--list]
-//   npm run bench -- --docs            runs what the page and results.md show, and rewrites them
+//   npm run bench -- --docs            runs what the performance page shows, and rewrites it
 //   npm run bench -- --docs NAME…      repeats only these, and keeps the other results
 //   npm run bench -- --render          rewrites the page from the saved results
 import { spawn, spawnSync } from 'node:child_process';
@@ -17,14 +17,14 @@ import { hasNats } from '@aepkit/testkit/nats';
 import { hasPostgres } from '@aepkit/testkit/postgres';
 import { format, resolveConfig } from 'prettier';
 
+import { renderChart } from './lib/chart.mjs';
 import { hasJq, hasOtelcol } from './lib/collectors.mjs';
 import { pickJobs } from './lib/jobs.mjs';
 import { hasNchan } from './lib/relays.mjs';
-import { listBenchmarks, readComparisons, renderChart, renderPage } from './lib/report.mjs';
+import { listBenchmarks, readComparisons, renderPage } from './lib/report.mjs';
 
 const ROOT = resolve(import.meta.dirname, '../..');
 const PAGE = join(ROOT, 'docs/reference/performance.md');
-const DETAILS = join(import.meta.dirname, 'results.md');
 const CHART = join(ROOT, 'docs/images/performance.svg');
 const PATTERNS = [
   'tools/bench/*.bench.mjs',
@@ -152,10 +152,9 @@ function printSummary(rows) {
 }
 
 function findDocumented(benchmarks) {
-  const pages = [DETAILS, PAGE].map((file) => readFileSync(file, 'utf8'));
-  return listBenchmarks(pages.join('')).map((wanted) => {
+  return listBenchmarks(readFileSync(PAGE, 'utf8')).map((wanted) => {
     const found = benchmarks.find(({ name }) => name === wanted);
-    if (found === undefined) throw new Error(`a page names an unknown benchmark: ${wanted}`);
+    if (found === undefined) throw new Error(`the page names an unknown benchmark: ${wanted}`);
     return found;
   });
 }
@@ -187,15 +186,10 @@ function listMissingPeers(benchmarks) {
     .map(([step]) => step);
 }
 
-async function writeDocs(measured) {
-  const published = measured.isPartial ? readComparisons(readFileSync(DETAILS, 'utf8')) : [];
-  // A job takes the first row that fits, so new results win.
-  const results = { ...measured, rows: [...measured.rows, ...published] };
-  for (const file of [PAGE, DETAILS]) {
-    const config = { ...(await resolveConfig(file)), filepath: file };
-    writeFileSync(file, await format(renderPage(readFileSync(file, 'utf8'), results), config));
-  }
-  writeFileSync(CHART, renderChart(pickJobs(results.rows)));
+async function writeDocs(results) {
+  const page = renderPage(readFileSync(PAGE, 'utf8'), results);
+  writeFileSync(PAGE, await format(page, { ...(await resolveConfig(PAGE)), filepath: PAGE }));
+  writeFileSync(CHART, renderChart(pickJobs(readComparisons(page))));
 }
 
 function readResults() {
@@ -240,8 +234,7 @@ if (missing.length > 0) {
   process.exit(2);
 }
 
-// Only an unfinished run is continued. A finished one would lend its date to the new results, and
-// put its own back on the page.
+// Only an unfinished run is continued. A finished one would put its old results back on the page.
 const saved = options.docs && words.length > 0 && existsSync(resultsFile) && readResults();
 const results = saved && saved.failed.length > 0 ? saved : createResults();
 await runAll(wanted, results);

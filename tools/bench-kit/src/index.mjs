@@ -71,7 +71,7 @@ export function openBench(name) {
       row(`${task}, against ${peer}`, ours / theirs, {
         atMost: goals?.[peer],
         note: formatValue({ value: theirs, unit }),
-        against: { task, peer, theirs },
+        comparison: { task, peer, unit, ours, theirs },
       });
     }
   }

@@ -1,64 +1,71 @@
-import { relativeSpeed } from '@aepkit/bench-kit';
 import { expect, it } from 'vitest';
 
+import { renderChart } from '../lib/chart.mjs';
 import { pickJobs } from '../lib/jobs.mjs';
-import { listBenchmarks, readComparisons, renderChart, renderPage } from '../lib/report.mjs';
+import { listBenchmarks, readComparisons, renderPage } from '../lib/report.mjs';
 
 const PAGE = 'Intro\n<!-- comparisons: parse -->\nstale\n<!-- end -->\nOutro';
+const MACHINE = { processors: 2, model: 'M', system: 'Linux', node: 'v24' };
 
-function toRow(figures) {
-  const comparison = { task: 'Parse <b>', peer: 'peer', ...figures };
-  return { bench: 'parse', value: relativeSpeed(comparison), comparison };
-}
+const toRow = (figures) => ({
+  bench: 'parse',
+  comparison: { task: 'Parse', peer: 'peer', unit: 'ns', ours: 1, theirs: 2, ...figures },
+});
 
 it.each([
-  [{ unit: 'Events/s', ours: 400, theirs: 100 }, '4× faster'],
-  [{ unit: 'ns', ours: 400, theirs: 100 }, '4× slower'],
-  [{ unit: 'ns', ours: 101, theirs: 100 }, 'a tie'],
-  [{ unit: 'ns', ours: 100, theirs: 120 }, 'a tie (1.2× faster)'],
-])('the page describes %j as %s', (figures, verdict) => {
-  expect(renderPage(PAGE, { rows: [toRow(figures)] })).toContain(`| ${verdict} |`);
+  [{ unit: 'Events/s', ours: 400, theirs: 100 }, '| 400 Events/s | 100 (0.25×) |'],
+  [{ unit: 'µs of CPU', ours: 400, theirs: 100 }, '| 400 µs | 100 (4×) |'],
+])("the page shows %j as our cost in multiples of the peer's", (figures, cells) => {
+  expect(renderPage(PAGE, { rows: [toRow(figures)] })).toContain(cells);
 });
 
 it('a block is replaced with the rows of the benchmarks that it names', () => {
-  const row = toRow({ unit: 'ns', ours: 1, theirs: 2 });
-  const page = renderPage(PAGE, { rows: [row, { ...row, bench: 'other' }] });
+  const page = renderPage(PAGE, {
+    rows: [toRow(), { ...toRow({ task: 'Send' }), bench: 'other' }],
+  });
 
-  expect(page.match(/Intro|stale|Parse|Outro/g)).toEqual(['Intro', 'Parse', 'Outro']);
+  expect(page.match(/Intro|stale|Parse|Send|Outro/g)).toEqual(['Intro', 'Parse', 'Outro']);
   expect(listBenchmarks(page)).toEqual(['parse']);
 });
 
-it('partial results date their own blocks, and keep the others', () => {
-  const rows = [toRow({ unit: 'ns', ours: 1, theirs: 2 })];
+it('partial results keep the other blocks, and name their machine only if it differs', () => {
   const others = '<!-- machine: -->old<!-- end --><!-- figures: parse other -->old<!-- end -->';
-  const page = renderPage(PAGE + others, { rows, isPartial: true, started: '2030-01-02T03:04' });
+  const results = { ...MACHINE, rows: [toRow()] };
+  const renew = (page) => renderPage(page, { ...results, isPartial: true });
 
-  expect(page).toMatch(/2× faster \|\n\nMeasured on 2030-01-02/);
-  expect(page).toContain(others);
+  expect(renew(PAGE + others)).toMatch(/\(0\.5×\) \|\n\nMeasured with 2 cores/);
+  expect(renew(PAGE + others)).toContain(others);
+  expect(renew(renderPage(PAGE + others, results)).match(/Measured/g)).toHaveLength(1);
 });
 
-it('costs get a row for each task, with a column for each peer and the goals', () => {
-  const against = (task, peer, theirs) => ({ against: { task, peer, theirs } });
+it('each task gets one row, and a figure that is compared stands only there', () => {
   const rows = [
-    { row: 'Store', value: 10, unit: 'µs' },
-    { value: 0.25, atMost: 0.5, met: true, ...against('Store', 'a', 40) },
-    { row: 'Memory', value: 200, unit: 'MB', note: 'at its peak', atMost: 150, met: false },
-    { value: 4, ...against('Memory', 'b', 50) },
-  ].map((row) => ({ ...row, bench: 'store' }));
+    { bench: 'parse', row: 'Parse', value: 1, unit: 'ns' },
+    { bench: 'parse', row: 'Memory', value: 200, unit: 'MB' },
+    toRow({ peer: 'a' }),
+    toRow({ peer: 'b', theirs: 4 }),
+    toRow({ task: 'Send', peer: 'b' }),
+  ];
+  const page = renderPage(`${PAGE}<!-- figures: parse --><!-- end -->`, { rows });
 
-  expect(renderPage('<!-- costs: store --><!-- end -->', { rows }).match(/^\|.*/gm)).toEqual([
-    '| Job | aepkit | a | b | Goal |',
-    '| - | - | - | - | - |',
-    '| Store | 10 µs | 40 (0.25×) |  | 0.5× a: met |',
-    '| Memory | 200 MB (at its peak) |  | 50 (4×) | 150 MB: missed |',
+  expect(page.match(/^\| \w.*/gm)).toEqual([
+    '| Task | aepkit | a | b |',
+    '| Parse | 1 ns | 2 (0.5×) | 4 (0.25×) |',
+    '| Send | 1 ns |  | 2 (0.5×) |',
+    '| Measurement | Result |',
+    '| Memory | 200 MB |',
   ]);
 });
 
 it('published comparisons can be read back', () => {
-  const row = toRow({ unit: 'µs of CPU', ours: 1680, theirs: 22.5 });
+  const rows = [
+    toRow({ unit: 'µs of CPU', ours: 1680, theirs: 420 }),
+    toRow({ task: 'Send', peer: 'b', unit: 'MB/s', ours: 6, theirs: 2 }),
+  ];
 
-  expect(readComparisons(renderPage(PAGE, { rows: [row] }))).toEqual([
-    { ...row, bench: undefined },
+  expect(readComparisons(renderPage(PAGE, { rows }))).toEqual([
+    { task: 'Parse', peer: 'peer', speed: 0.25 },
+    { task: 'Send', peer: 'b', speed: 3 },
   ]);
 });
 
@@ -69,20 +76,15 @@ it('the chart shows a loss as a loss, and escapes its labels', () => {
   expect(chart).toContain('Parse &lt;b>');
 });
 
-const JOBS = { Libraries: [{ title: 'Parse', task: 'Parse <b>', peers: { a: 'x', b: 'y' } }] };
+const JOBS = { Libraries: [{ title: 'Read', task: 'Parse', peers: ['a', 'b'] }] };
+const AGAINST_A = { task: 'Parse', peer: 'a', speed: 3 };
 
 it('a job is shown against whichever of its peers did best', () => {
-  const rows = [300, 50].map((theirs, at) =>
-    toRow({ unit: 'ns', ours: 100, theirs, peer: 'ab'[at] }),
-  );
-
-  expect(pickJobs(rows, JOBS)).toEqual([
-    { group: 'Libraries', title: 'Parse', peer: 'b', omits: 'y', speed: 0.5 },
+  expect(pickJobs([AGAINST_A, { task: 'Parse', peer: 'b', speed: 0.5 }], JOBS)).toEqual([
+    { group: 'Libraries', title: 'Read', peer: 'b', speed: 0.5 },
   ]);
 });
 
-it("the page isn't written without a peer, since that might have been the best", () => {
-  const rows = [toRow({ unit: 'ns', ours: 100, theirs: 300, peer: 'a' })];
-
-  expect(() => pickJobs(rows, JOBS)).toThrow('"Parse <b>" has no result for b');
+it("the chart isn't drawn without a peer, since that might have been the best", () => {
+  expect(() => pickJobs([AGAINST_A], JOBS)).toThrow('"Parse" has no result for b');
 });
