@@ -1,13 +1,13 @@
 // Finds what `npm install` of each published package brings, from the manifests in node_modules.
-// As a program, it renews the table in docs/kit/packages.md.
+// As a program, it renews the tables in docs/kit/packages.md.
 import { existsSync, readFileSync, realpathSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 
 import { getPackages } from '@manypkg/get-packages';
-import { format } from 'prettier';
+import { format, resolveConfig } from 'prettier';
 
 export const PAGE = join(import.meta.dirname, '../../docs/kit/packages.md');
-const TABLE = /(?<=<!-- Generated[^\n]*-->\n\n)[^]*/;
+const ROW = /^\| (\[`([\w-]+)`\]\S+) .*/gm;
 
 /** Returns the names that npm installs for a manifest. These include required peers. */
 function listDependencies({
@@ -50,24 +50,15 @@ export async function findInstalls() {
   return new Map(trees.toSorted(([a], [b]) => (a < b ? -1 : 1)));
 }
 
-/** Lists a few names, and counts many. */
-function summarize(names) {
-  return names.length > 8 ? String(names.length) : names.toSorted().join(', ');
-}
-
-function toRow(installs, name) {
-  const others = [...installs.get(name).keys()].filter((each) => each !== name);
-  const ours = others.filter((each) => installs.has(each)).map((each) => each.split('/')[1]);
-  const foreign = others.filter((each) => !installs.has(each));
-  return `| \`${name}\` | ${others.length + 1} | ${summarize(ours)} | ${summarize(foreign)} |`;
-}
-
-/** Returns the text of {@link PAGE} with the current table. */
+/** Returns the text of {@link PAGE}, with each package's row filled in from its manifest. */
 export async function renderPage(installs) {
-  const head = ['| Package | Total | Of aepkit | Others |', '| - | -: | - | - |'];
-  const rows = installs.keys().map((name) => toRow(installs, name));
-  const table = await format([...head, ...rows].join('\n'), { parser: 'markdown' });
-  return readFileSync(PAGE, 'utf8').replace(TABLE, table);
+  const page = readFileSync(PAGE, 'utf8').replace(ROW, (_row, link, short) => {
+    const tree = installs.get(`@aepkit/${short}`);
+    const { description, engines } = tree.get(`@aepkit/${short}`);
+    const [oldestNode] = /\d+(?:\.[1-9]\d*)?/.exec(engines.node);
+    return `| ${link} | ${description.replace(/\.$/, '')} | ${oldestNode} | ${tree.size} |`;
+  });
+  return await format(page, { ...(await resolveConfig(PAGE)), filepath: PAGE });
 }
 
 if (process.argv[1] === import.meta.filename) {

@@ -24,8 +24,7 @@ const RUN_ELSEWHERE = {
   'packages/plugin/README.md': 4,
   // apps/collector: reader
   'packages/client/docs/reference.md': 1,
-  // docs/examples/support-chat, and the README's first one in tools/scripts: walkthroughs
-  'README.md': 2,
+  // docs/examples/support-chat
   'docs/kit/manager-approval.md': 4,
   'docs/kit/support-chat.md': 9,
   // packages/ai-sdk: chat
@@ -47,8 +46,8 @@ const RUN_ELSEWHERE = {
   'docs/kit/export.md': 1,
   'docs/kit/partitions.md': 1,
   // tools/scripts: walkthroughs
+  'README.md': 1,
   'docs/kit/first-steps.md': 3,
-  'docs/kit/packages.md': 1,
   'docs/kit/process-events.md': 2,
   'packages/endpoint/docs/subscriptions.md': 2,
   // tools/site: schemas

@@ -1,4 +1,4 @@
-// The runtimes that the README names, and the app that runs on each of them.
+// The runtimes that the compatibility page names, and the app that runs on each of them.
 import { cpSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 

@@ -1,8 +1,8 @@
 // The rules that keep our packages independent.
 import '@aepkit/testkit/home-guard';
 
-import { globSync, readFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { readFileSync } from 'node:fs';
+import { basename } from 'node:path';
 
 import { expect, it } from 'vitest';
 
@@ -73,22 +73,12 @@ it('the command installs nothing but itself', () => {
   expect(installedWith('@aepkit/cli')).toEqual(['@aepkit/cli']);
 });
 
-it('docs/kit/packages.md has the description of every published package', () => {
-  const page = readFileSync(PAGE, 'utf8').replaceAll('`', '');
-  const rows = page.matchAll(/^\| \[(\S+)\]\S+ +\| (.*?) +\|$/gm);
-  const listed = new Map(rows.map(([, name, text]) => [name, `${text}.`]));
-  for (const { name, description } of manifests) expect(listed.get(name), name).toBe(description);
+it('docs/kit/packages.md links to every published package', () => {
+  const page = readFileSync(PAGE, 'utf8');
+  expect(toNames(manifests).filter((name) => !page.includes(`/${basename(name)})`))).toEqual([]);
 });
 
-it('packages/README.md links to every package beside it', () => {
-  const cwd = join(import.meta.dirname, '../../../packages');
-  const map = readFileSync(join(cwd, 'README.md'), 'utf8');
-  for (const path of globSync('*/package.json', { cwd })) {
-    expect(map).toContain(`](${dirname(path)})`);
-  }
-});
-
-it('docs/kit/packages.md says what each package installs', async () => {
-  const remedy = 'to renew the table, run: node tools/scripts/installs.mjs';
+it('docs/kit/packages.md agrees with the manifests', async () => {
+  const remedy = 'to renew its tables, run: node tools/scripts/installs.mjs';
   expect(readFileSync(PAGE, 'utf8'), remedy).toBe(await renderPage(installs));
 });

@@ -114,16 +114,11 @@ async function follow(steps, { folder, variables }) {
 
 it.each(READERS)(
   'every line of the README works, and each search twice, if %s runs it',
-  async (_who, marks, mayRun) => {
+  async (_who, marks) => {
     const [program, addToPath, ...steps] = findSteps(await readPage('README.md'));
     const start = { command: 'aep monitor --port 8787 &', output: 'monitor ready at …' };
     const searches = steps.filter(({ command }) => command.startsWith('aep tail '));
-    const delivery = searches.find(({ command }) => command.includes('--delivery'));
-    const resumes = [1, 2].map((cursor) => ({
-      command: `${delivery.command} --state cursor.json`,
-      output: `…\n1 Event acknowledged, up to cursor ${cursor}…`,
-    }));
-    steps.splice(steps.indexOf(delivery) + 1, 0, ...searches, ...resumes.filter(mayRun));
+    steps.splice(steps.indexOf(searches[0]), 0, ...searches);
     const folder = await createProject();
     await follow([program, addToPath, start, ...steps], {
       folder,
@@ -162,13 +157,9 @@ it("each of the README's blocks works on its own, if it's pasted at once", async
   }
 });
 
-it("the README shows the sample's second Event, and the program that it runs", async () => {
-  const page = await readPage('README.md');
-  const [event] = codeBlocks(page, 'json');
-  const [program] = codeBlocks(page, 'js');
-  const [, line] = (await readPage('docs/examples/events.jsonl')).split('\n');
-  expect(JSON.parse(event)).toEqual(JSON.parse(line));
-  expect(program).toBe(await readPage('docs/examples/redact.mjs'));
+it('the README shows the program that it runs', async () => {
+  const programs = codeBlocks(await readPage('README.md'), 'js');
+  expect(programs).toEqual([await readPage('docs/examples/redact.mjs')]);
 });
 
 it("the collector's README puts its stored and new Events on a page", async () => {
@@ -188,13 +179,6 @@ it("the collector's README puts its stored and new Events on a page", async () =
     return (await response.json()).sessions.map(({ session }) => session).sort();
   }
   await expect.poll(listSessions).toEqual(['later', 's1']);
-});
-
-it('the list of packages shows a program, and what it prints', async () => {
-  const page = await readPage('docs/kit/packages.md');
-  expect(codeBlocks(page, 'js')).toEqual([await readPage('docs/examples/failures.mjs')]);
-  const folder = join(ROOT, 'docs/examples');
-  await follow(findSteps(page), { folder, variables: [`PATH=${SYSTEM_PATH}`] });
 });
 
 it.each([
