@@ -23,7 +23,12 @@ one of the others (codex/clear). Without a name, the cases in core.txt run.
   --logs DIR    Write the steps and the last screen of each case into this folder.
   --trace       Add hooks, transcript lines, status file and processes to the logs.
 
-For the verdicts and more variables, see tools/e2e/README.md.`;
+  AEPKIT_AGENTS   Folder for the installed agents (default: ~/.cache/aepkit-e2e).
+  PATIENCE        Seconds until aepkit has to agree with the terminal (default: 20).
+  AGENT_PATIENCE  Seconds until the agent has to do what the scenario assumes (default: 90).
+  PICTURES        Folder for pictures of the page.
+
+For the verdicts, see tools/e2e/README.md.`;
 
 /** A case spends much of its time waiting, so one for each core leaves the machine partly idle. */
 const JOBS = process.env.JOBS ?? String(availableParallelism() + 1);

@@ -1,4 +1,8 @@
-// The test that README.md describes. Its last line has the counts for `.ci/run`.
+// `npm run test:network`: sends Events by weida over QUIC into a monitor, and reads them with
+// `aep tail`. No acknowledged Event may be lost, and each session must keep its order, although the
+// uploader, the monitor and the reader each get `kill -9`. The monitor has its own network
+// namespace, behind a proxy that drops datagrams, since some kernels lack `netem`. The last line of
+// output has the counts for `.ci/run`.
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { EventEmitter, once } from 'node:events';

@@ -1,4 +1,6 @@
-// `npm run site` builds the documentation site into tools/site/dist. See README.md.
+// `npm run site` builds the documentation site into tools/site/dist.
+// `--url` is where it will be served, including its base path. Without `--repository`, the address
+// on GitHub, links to source files become plain text.
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 

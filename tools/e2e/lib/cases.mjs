@@ -1,4 +1,18 @@
 // A case is one scenario with one agent. Its name is `agent/scenario`.
+//
+// A scenario has a `name`, the `agents` that it runs on, a sentence that says what it `expects`, and
+// `run(t)`. These members are optional:
+// - `prepare(t)` runs before the agent starts.
+// - `settings` go into the monitor's settings file. It can be a function of `t`.
+// - `otherAgent` is a second agent, which is installed and connected too.
+// - `withoutHooks` leaves the agent unconnected, to check an import.
+// - `withoutTerminal` starts no agent. Run one prompt with `t.runOnce`.
+// - `isTrusted` lets the agent edit files and run commands without asking.
+// - `hasSubscription` gives Claude Code a token in place of an API key, so that it has limits.
+// - `isSmall` makes the terminal 80 × 24 instead of 120 × 60.
+// - `terminal` runs the agent in `zellij` or `kitty`, or skips the case if that's missing.
+// - `mode` is the permission mode of Claude Code.
+// - `answersFromElsewhere` installs the hooks so that aepkit can answer. Codex needs that.
 import { readdirSync, readFileSync } from 'node:fs';
 
 import { AGENTS } from './agents/index.mjs';

@@ -1,4 +1,6 @@
-// Records the public API of each package, so that a change to it shows in a review.
+// Records the public API of each package, so that a change to it shows in a review. It uses the
+// compiler directly, because API Extractor writes a report for each entry, and shows only the name
+// of a type from another package's internals.
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join, normalize, sep } from 'node:path';
 

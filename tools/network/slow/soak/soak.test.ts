@@ -1,3 +1,7 @@
+// Sends Events through a collector whose store keeps turning over, while connections are cut and
+// the collector is killed. No consumer may get an Event twice or out of order, and only one whose
+// cursor has expired may miss any. At the end, every idle session must still accept a command.
+//
 // Each round ends when its Events have arrived. So however busy the machine is, no running consumer
 // falls behind the store, and none has an excuse for a gap.
 import { setTimeout as sleep } from 'node:timers/promises';

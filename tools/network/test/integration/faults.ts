@@ -1,3 +1,6 @@
+// Runs emitters, consumers, requests and commands against two replicas, behind the nginx
+// configuration of the production guide. A seed decides when to kill or restart a replica, cut all
+// connections, or crash their store, which is PostgreSQL or three JetStream servers.
 import { hash } from 'node:crypto';
 
 import { connect, type Subscription } from '@aepkit/client';
