@@ -4,11 +4,12 @@ import { errorCode } from '@aepkit/utils/files';
 /**
  * Why a spool operation failed.
  *
- * - `line-too-long`: a line is larger than `maxLineBytes`.
- * - `invalid-line`: a line is empty or contains a line break.
+ * - `line-too-long`: a line is larger than `maxLineBytes`. Nothing from the call was stored.
+ * - `invalid-line`: a line is empty or contains a line break. Nothing from the call was stored.
  * - `not-a-spool`: the path isn't a folder, contains other files, or belongs to another user.
- * - `no-space`: the disk or quota is full, or a file exceeds `ulimit -f`. Reaching `maxBytes` drops
- *   lines instead of throwing.
+ * - `no-space`: the disk or quota is full, or a file exceeds `ulimit -f`. Some leading lines may
+ *   have been stored, and the rest count as dropped. Reaching `maxBytes` drops lines instead of
+ *   throwing.
  * - `unavailable`: a file system call failed (see `cause`).
  * - `closed`: the spool has been closed.
  */
