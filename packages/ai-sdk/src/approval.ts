@@ -42,12 +42,29 @@ export interface ApprovalOptions<
    * Calls that wait for a person's approval, besides those of tools with `needsApproval`. Calls
    * that the provider or the browser runs are never asked about, since a denial couldn't stop them.
    *
+   * Naming such a tool, or an unknown one, fails the call with a `TypeError`. A history that
+   * approves a call that the provider runs fails the turn, so turn off the provider's own approvals
+   * for those tools.
+   *
+   * An Allow is for one call, and another with the same id needs its own. Parallel calls are asked
+   * about one at a time, and none runs until all are decided. Without a WebSocket, they're denied
+   * at once, and without a monitor, after 10 seconds.
+   *
+   * Only the SDK's `tools` are known. If one calls another, it has to use that very object,
+   * unfrozen, and pass on the options that it got. Other calls by your own code aren't asked about.
+   *
+   * In code mode, route calls with `experimental_toolCallers`, and each is judged like a direct
+   * one. Raise the sandbox's `timeoutMs`, which withdraws a question after 30 seconds.
+   *
    * @defaultValue false
    */
   readonly ask?: Ask<Tools> | undefined;
   /**
    * The rules that you would otherwise pass to the SDK as `toolApproval`. A denial stands, and
    * `'user-approval'` asks a person. A call in `ask` is asked about even if a rule approves it.
+   *
+   * A rule for a tool that isn't in `tools` fails the turn, since a renamed tool would otherwise
+   * run unapproved. If your tools vary, pass one function for all of them.
    */
   readonly toolApproval?: ToolApprovalConfiguration<Tools, RuntimeContext> | undefined;
 }

@@ -22,6 +22,9 @@ const MAX_RETRIES = 3;
  *
  * It doesn't shorten a history to fit the context, or supply a call's missing result.
  *
+ * Don't keep the copy as your history: each "(interrupted)" would count as an answer, and a refused
+ * message would stay for good. To keep a message regardless, follow it with an answer of your own.
+ *
  * @example
  * ```ts
  * streamText({ model, messages: pruneUnanswered(await convertToModelMessages(messages)) });

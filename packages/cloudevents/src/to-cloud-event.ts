@@ -24,6 +24,9 @@ const MAX_INTEGER = 2 ** 31 - 1;
  * It doesn't remove content, so before you forward an Event, lower it with `gate` from
  * `@aepkit/taxonomy`.
  *
+ * An extension attribute never overwrites a mapped one. It's dropped, and its name goes to
+ * `onDropped`.
+ *
  * @throws EnvelopeError if the Event is invalid
  * @throws TypeError if an item's `event` and `json` disagree
  */

@@ -140,6 +140,8 @@ export interface Question
   /**
    * How long to wait for the decision, in milliseconds.
    *
+   * A new tab can't see a question that has aged out of the log, so set this in a server.
+   *
    * @defaultValue Infinity
    */
   readonly timeoutMs?: number | undefined;
@@ -225,6 +227,16 @@ export interface Session {
    *
    * `session.ended` closes open requests first, as `end` does.
    *
+   * `data` can have 16,777,216 characters, with each value counting as 16 more. A second end is
+   * rejected for the session's last 10,000 runs, calls, closed requests and acks.
+   *
+   * A vendor type has no schema, so its strings are content. At `metadata`, it keeps only numbers,
+   * booleans and nulls, under names of up to 64 ASCII letters, digits and `_$.-`, and loses any
+   * list with a string in it. A secret that's a number is only removed under a name such as
+   * `password`. If it's sent at a higher level, a reader who may only see `metadata` gets no `data`
+   * at all. Its category can be any word but `control`. Commands and `attention.routed` can't be
+   * emitted.
+   *
    * @throws {@link EmitterError} if the Event is invalid. Nothing is sent, and no position is used
    *
    * @example
@@ -251,6 +263,10 @@ export interface Session {
    *
    * Commands only reach that process once this emitter's socket has closed. If your processes take
    * turns while they stay connected, give each turn its own session with `prefix` instead.
+   *
+   * Until you release it, each reconnect claims the session again. If another process has continued
+   * it by then, that claim is in a superseded epoch, which `aep validate` reports as
+   * `epoch-return`.
    */
   release(): void;
   /** Flushes the session's emitter. */
@@ -276,6 +292,9 @@ export interface CommandSession extends Session {
    * Reports that the answer of a `control.attention.respond` has taken effect. Emits
    * `attention.answered` and `attention.resolved` with the subject, cause and run of the request
    * (AEP-0004 §5).
+   *
+   * The `by` of the answer is whoever signed in if the transport is a server's own, and otherwise
+   * the command's `agent`, which is only the sender's own claim.
    *
    * @throws {@link EmitterError} `unknown-request` for a command of another type, and
    * `second-terminal` if the request is already closed

@@ -120,6 +120,10 @@ export interface Run {
    *
    * A secret can span two pieces, so they only have text if the ceiling for `message` is `full`.
    *
+   * The first piece is sent at once, and a blank message is dropped. Both Events have the message's
+   * id as `subject`, and their text in `data.text`. If calls can start while the model is still
+   * writing, pass `{ end: false }`, or a secret could be split where redaction won't find it.
+   *
    * @example
    * ```ts
    * for await (const chunk of stream) run.text(chunk.text);
@@ -166,7 +170,7 @@ export interface Run {
    * Waits while the session is paused. Rejects with `signal.reason` if the turn has been stopped,
    * and with an `AbortError` if it has ended.
    *
-   * It also waits while the emitter's queue is over half full, for at most a second in each turn.
+   * It also waits while the emitter's queue is over half full, for at most 750 ms in each turn.
    */
   checkpoint(): Promise<void>;
   /**
@@ -176,6 +180,9 @@ export interface Run {
    * you, so you only need it around a tool that you report with {@link startTool}.
    *
    * It relies on `AsyncLocalStorage`. In a browser, pass `signal` on yourself.
+   *
+   * Also pass it to work that may start after the turn has ended. If several turns share a job
+   * queue, wrap each job in `AsyncResource.bind`, or it may be stopped with the wrong turn.
    */
   enter<Result>(work: () => Result, options?: EnterOptions): Promise<Awaited<Result>>;
   /**

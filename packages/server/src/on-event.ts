@@ -20,6 +20,21 @@ export interface OnEventOptions {
    * A call that fails is retried until it succeeds, with a backoff of up to 30 seconds, and only
    * its own session waits. Failures are reported to `logger`, or else to the console. To skip an
    * Event, catch the error.
+   *
+   * A crash repeats the latest calls. A repeat can overlap the first call only if that has exceeded
+   * `onEventTimeoutMs`, has outlasted `close` by five minutes, or runs on a server that was frozen
+   * or cut off from PostgreSQL for about six seconds. `close` waits up to five seconds for the
+   * remaining calls, and logs an error if a restart would lose any.
+   *
+   * Up to 500 calls run at a time, of which 250 can be retries. Beyond 16 MB of waiting Events, or
+   * 10,000 sessions that have some, later Events wait in the log. Failing and stalled sessions then
+   * reread theirs, but one that's merely slow sets the pace for all. With a log in memory, so does
+   * a stalled one, and an Event that the log has no room for can overtake those yet to be reread.
+   * If the names of the sessions that are behind exceed 8 KB, a restart repeats calls for others
+   * too.
+   *
+   * Retention doesn't wait: if the log drops an unhandled Event, `logger` gets `replay-evicted`.
+   * Events without a session count as one session, and wait only in memory.
    */
   readonly onEvent?: ((event: AepEvent) => unknown) | undefined;
   /**
@@ -27,6 +42,9 @@ export interface OnEventOptions {
    * though that call may still be running, until one of its calls succeeds. So a call that has
    * timed out can finish after those for later Events. After `close`, other servers also wait this
    * long for a call in progress, but at most five minutes.
+   *
+   * Calls that never return pile up without limit, so give your own requests a shorter timeout.
+   *
    * @defaultValue 30_000
    */
   readonly onEventTimeoutMs?: number | undefined;

@@ -90,6 +90,10 @@ export class Spool {
    * Delivers all lines in order, batch by batch. Removes each batch after its delivery resolves. If
    * a delivery rejects, the drain rejects with the same error, and the batch stays. If the process
    * dies during a delivery, that batch is redelivered, so receivers have to handle duplicates.
+   *
+   * If another drain is in progress, it resolves with `busy: true`. A drain whose process has died
+   * is taken over at once, or on another machine, after a minute of silence. Files that another
+   * user owns are never read, but renamed to `odd-…`.
    */
   async drain(
     deliver: (lines: readonly string[]) => Promise<void>,

@@ -39,6 +39,10 @@ import { gates } from './generated/gates.js';
  * Where the schema expects content, values of the wrong type are removed too. Everything else keeps
  * its exact text, including large numbers, escapes and member order. Gating is idempotent.
  *
+ * A vendor type that's labeled `metadata` passes unchanged, as do members that a schema doesn't
+ * list (AEP-0002 §5.1.4). A piece of a message (`x.aepkit.message.delta`) has text only at `full`,
+ * since a secret can span two.
+ *
  * @throws {@link GateError} `unknown-level` if the ceiling is invalid, or `text-mismatch` if `json`
  * isn't a JSON object
  * @throws EnvelopeError if the Event is invalid

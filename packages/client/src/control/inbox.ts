@@ -152,6 +152,13 @@ type Entry = { readonly ack: WireEvent; readonly at: number } | 'pending';
  * Creates an inbox for an agent that receives commands (AEP-0004 §3). Each `(source, id)` gets one
  * decision and one ack, and duplicates get that ack again, byte for byte.
  *
+ * The inbox is in memory, so after a restart, a resent command runs again. Beyond 100 pending
+ * decisions, it answers `busy`. It remembers 10,000 decisions or 16 Mi characters, each for at
+ * least six ack windows, and gives new commands no answer while it's full.
+ *
+ * If the hub is in the same process, wait for a microtask before you pass on a command, so that
+ * it's stored before its ack.
+ *
  * @throws RangeError if `ackWindowMs` is invalid
  * @throws TypeError if `accepts` contains anything but command types
  * @example

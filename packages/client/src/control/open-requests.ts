@@ -30,6 +30,8 @@ const MAX_REQUESTS = 10_000;
  * already seen. A request also closes at its `expires_at`, or with a `control.accepted` that names
  * it as its subject, as in `@aepkit/model/activity`. Only a request's own session and source can
  * close it, so that other senders can't hide it.
+ *
+ * It remembers 10,000 requests. Don't answer one that {@link OpenRequests.isDisputed}.
  */
 export class OpenRequests {
   readonly #open = new BoundedMap<WireEvent>(MAX_REQUESTS);

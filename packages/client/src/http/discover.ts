@@ -22,6 +22,8 @@ const WELL_KNOWN = '/.well-known/aep';
  * Fetches an endpoint's discovery document (AEP-0003 §3.4), given its base URL or the URL of its
  * `/.well-known/aep`. Unknown members are ignored.
  *
+ * Its `endpoints` may point to another origin, so check them before you pass them to `connect`.
+ *
  * @throws {@link ClientError} if there's no valid document: `network`, `unauthorized`,
  * `unavailable`, `not-found`, `invalid-document` or `aborted`. For a refusal, `reason` and
  * `detail` have the endpoint's explanation

@@ -50,6 +50,10 @@ const OPTIONS: OptionNames<HttpClientOptions> = {
  * Creates a client for the endpoint at a base URL. It sends by POST (AEP-0003 §3.2) and reads
  * Server-Sent Events (§3.3), so it only needs `fetch`. To send commands, use the WebSocket client.
  *
+ * A stream can't be pinged, so it's reopened when a tab wakes up, and otherwise only after
+ * `idleTimeoutMs`. Nor can it tell that an endpoint has no replay buffer, so check
+ * `capabilities.replay` with `discover`.
+ *
  * @throws RangeError or TypeError if the URL or an option is invalid
  * @example
  * ```ts

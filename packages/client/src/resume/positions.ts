@@ -12,7 +12,13 @@ import { ClientError } from '../errors.js';
 import { advance, type Bookmark, formatBookmark, parseBookmark } from './bookmark.js';
 import { MEMORY_LIMITS, type MemoryOptions, type SavedPosition } from './memory.js';
 
-/** Persists positions across restarts. Keep only the latest record per `(source, session)`. */
+/**
+ * Persists positions across restarts. Keep only the latest record per `(source, session)`.
+ *
+ * Saving happens in the background, and the loop waits for the last save before it ends. After a
+ * crash, the Events since the last save come again, which can be thousands during a replay. To
+ * rewrite a whole file, save `subscription.positions()`, which has the last 10,000 sessions.
+ */
 export interface PositionStore {
   /** Called once, at the start of a subscription. */
   load(): Promise<readonly SavedPosition[]> | readonly SavedPosition[];

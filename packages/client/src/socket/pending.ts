@@ -28,6 +28,13 @@ export interface SocketSubscribeOptions extends SubscribeOptions {
    * It covers whole sessions, whatever `from` is. Of the `filter`, only `session`, `agent` and
    * `source` apply. An agent has gone once its session has been missing from the roster for a few
    * seconds (AEP-0003 §4.1).
+   *
+   * An agent that only posts is never in the roster, so it counts as gone. If the endpoint has no
+   * roster, none does. With a filter on other attributes, or without `from: 'all'`, the client
+   * opens a second subscription.
+   *
+   * Keep reading the subscription, which stalls once its buffer is full. The lists don't change
+   * while you're offline, and a request stays until an Event ends it, even past its `expires_at`.
    */
   readonly onPending?: ((pending: Pending) => void) | undefined;
 }
