@@ -5,19 +5,17 @@ import { expect, it, onTestFinished, vi } from 'vitest';
 
 import { post, start } from './support.js';
 
-const REFERENCE = new URL('../../../packages/client/docs/reference.md', import.meta.url);
+const EXAMPLE = new URL('../../../docs/examples/resume-reader.mjs', import.meta.url);
 const TOKEN = 'a-token-that-is-long-enough-for-this-test';
 const AUTHORIZATION = { authorization: `Bearer ${TOKEN}` };
 
 const event = (session: string, seq: number) => buildWire({ id: `${session}${seq}`, session, seq });
 
-it("the reader in the client's reference continues where it was killed", async () => {
+it('the example of a reader with a file continues where it was killed', async () => {
   const folder = await tempDir();
   onTestFinished(folder.remove);
   const { url } = await start({ data: folder.file('data'), token: TOKEN });
-  const blocks = (await readFile(REFERENCE, 'utf8')).match(/(?<=^```js\n)[^]*?(?=^```$)/gm) ?? [];
-  const program = blocks
-    .find((block) => block.includes('saveCursor'))!
+  const program = (await readFile(EXAMPLE, 'utf8'))
     .replace('@aepkit/client', import.meta.resolve('@aepkit/client'))
     .replace('http://127.0.0.1:8787', url);
   await writeFile(folder.file('reader.mjs'), program);

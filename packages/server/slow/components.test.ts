@@ -7,7 +7,7 @@ import { hasChromium, launchBrowser, NO_CHROMIUM } from '@aepkit/testkit/browser
 import { needs, skipUnless } from '@aepkit/testkit/system';
 import { expect, it, onTestFinished } from 'vitest';
 
-import { createProject, ROOT } from './project.js';
+import { createProject, readExample, ROOT } from './project.js';
 
 needs('sh');
 skipUnless(hasChromium, NO_CHROMIUM);
@@ -63,9 +63,9 @@ const FRAMEWORKS: Record<string, Framework> = {
         createApp(App).mount('body');
       </script></body>`,
       'App.vue': VUE_APP,
-      'Buttons.vue': block('Buttons.vue'),
-      'aep.js': block('// aep.js'),
-      'agent.js': block('// agent.js'),
+      'Buttons.vue': readExample('components/Buttons.vue'),
+      'aep.js': readExample('components/aep.js'),
+      'agent.js': readExample('components/agent.js'),
       'login.js': LOGIN,
     },
     dev: 'vite',
@@ -81,11 +81,11 @@ const FRAMEWORKS: Record<string, Framework> = {
       'vite.config.js': `import { sveltekit } from '@sveltejs/kit/vite';
         export default { plugins: [sveltekit()], ${block('server: {')} };`,
       'src/app.html': '<head>%sveltekit.head%</head><body><div>%sveltekit.body%</div></body>',
-      'src/hooks.server.js': block('hooks.server.js'),
-      'src/lib/server/aep.js': block('// aep.js'),
-      'src/lib/server/agent.js': block('// agent.js'),
+      'src/hooks.server.js': readExample('components/hooks.server.js'),
+      'src/lib/server/aep.js': readExample('components/aep.js'),
+      'src/lib/server/agent.js': readExample('components/agent.js'),
       'src/lib/server/login.js': `${LOGIN} // VERSION`,
-      'src/routes/Buttons.svelte': block('Buttons.svelte'),
+      'src/routes/Buttons.svelte': readExample('components/Buttons.svelte'),
       'src/routes/+page.svelte': `<script>
           import { onMount } from 'svelte';
           import Buttons from './Buttons.svelte';
@@ -106,10 +106,10 @@ const FRAMEWORKS: Record<string, Framework> = {
         telemetry: false, devtools: { enabled: false }, ${block('nitro: {')}
       });`,
       'app/app.vue': VUE_APP,
-      'app/Buttons.vue': block('Buttons.vue'),
-      'server/plugins/aep.js': block('server/plugins/aep.js'),
-      'server/utils/aep.js': block('// aep.js'),
-      'server/utils/agent.js': block('// agent.js'),
+      'app/Buttons.vue': readExample('components/Buttons.vue'),
+      'server/plugins/aep.js': readExample('components/nitro-plugin.js'),
+      'server/utils/aep.js': readExample('components/aep.js'),
+      'server/utils/agent.js': readExample('components/agent.js'),
       'server/utils/login.js': LOGIN,
       'server/routes/turn.js': `${TURN}
         export default defineEventHandler(({ path }) => turn(path));`,

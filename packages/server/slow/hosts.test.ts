@@ -7,14 +7,14 @@ import { hasChromium, launchBrowser, NO_CHROMIUM } from '@aepkit/testkit/browser
 import { needs, skipUnless } from '@aepkit/testkit/system';
 import { expect, it, onTestFinished, vi } from 'vitest';
 
-import { createProject, ROOT } from './project.js';
+import { createProject, readExample, ROOT } from './project.js';
 
 needs('sh');
 skipUnless(hasChromium, NO_CHROMIUM);
 
 const PAGE = readFileSync(join(ROOT, 'docs/kit/recipes.md'), 'utf8');
 const SECTION = PAGE.split(/^## /m).find((section) => section.startsWith('Bun, Deno'))!;
-const FILES = [...SECTION.matchAll(/^```\w+\n(\/\/ (\S+)\n[^]*?)^```$/gm)];
+const SETUP = /^```sh\n([^]*?)^```$/m.exec(SECTION)![1]!.replaceAll('PATH/TO/aepkit', '"$ROOT"');
 
 it.each([
   { dependencies: { bun: '1.5.0' }, start: 'bun bun.js' },
@@ -28,10 +28,10 @@ it.each([
     const { write, shell, run, remove } = await createProject({ WRANGLER_SEND_METRICS: 'false' });
     onTestFinished(remove);
     write({ 'package.json': JSON.stringify({ type: 'module', dependencies }) });
-    for (const [, code, name] of FILES) write({ [name!]: code!.replaceAll('3000', port) });
     await run('node "$ROOT/tools/scripts/pack-kit.mjs" server client emitter');
     await run('npm install ./vendor/aepkit-*/*.tgz');
-    await run(/^```sh\n([^]*?)^```$/m.exec(SECTION)![1]!);
+    await run(SETUP);
+    write({ 'bun.js': readExample('any-runtime/bun.js').replaceAll('3000', port) });
     const app = shell(`node_modules/.bin/${start.replace('3000', port)}`);
     onTestFinished(async () => void (await app.stop()));
     await vi.waitFor(() => fetch(origin), 90_000);

@@ -1,4 +1,4 @@
-// Builds and runs the app of docs/kit/nextjs.md, from the page's own commands and code blocks.
+// Builds and runs the app of docs/kit/nextjs.md, from the page's own commands.
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
@@ -6,14 +6,13 @@ import { reservePort, startNginx, startReceiver, tempDir } from '@aepkit/testkit
 import { findInstalledNames } from '@aepkit/testkit/markdown';
 import { onTestFinished } from 'vitest';
 
-import { type createProject, ROOT, VERSIONS } from './project.js';
+import { type createProject, readExample, ROOT, VERSIONS } from './project.js';
 
 const GUIDE = readFileSync(join(ROOT, 'docs/kit/nextjs.md'), 'utf8');
 const blocks = (language: string) =>
   [...GUIDE.matchAll(new RegExp('```' + language + '\n([^]*?)```', 'g'))].map(([, code]) => code!);
 
 export const [NGINX = ''] = blocks('nginx');
-const FILES = Object.fromEntries(blocks('tsx?').map((code) => [code.split(/\s/)[1]!, code]));
 const PINNED = Object.entries({ ...VERSIONS, '@ai-sdk/react': '4.0.192' });
 
 export const SLOW_TO_SAVE = 'Slow to save';
@@ -39,17 +38,19 @@ const PUPPETS = {
       return { stream: parseJsonEventStream({ stream: body, schema: z.any() }).pipeThrough(unwrap) };
     };
     export { scriptedModel };`,
-  'lib/messages.ts': FILES['lib/messages.ts']!.replace(
+  'lib/messages.ts': readExample('nextjs/lib/messages.ts').replace(
     /function saveMessage.*/,
     `$& if (JSON.stringify(message).includes('${SLOW_TO_SAVE}')) await fetch(process.env.HOLD_URL!);`,
   ),
-  'lib/agent.ts': FILES['lib/agent.ts']!.replace(
-    'async ({ order }) =>',
-    `async ({ order }, { abortSignal: signal }) =>
+  'lib/agent.ts': readExample('nextjs/lib/agent.ts')
+    .replace(
+      'async ({ order }) =>',
+      `async ({ order }, { abortSignal: signal }) =>
       order === ${SLOW_ORDER} ? (await fetch(process.env.HOLD_URL!, { signal })).text() :`,
-  ).replace(
-    'tools: {',
-    `$& ${CREDIT.toolName}: tool({
+    )
+    .replace(
+      'tools: {',
+      `$& ${CREDIT.toolName}: tool({
       inputSchema: z.object({ order: z.number() }),
       execute: async () => (await fetch(process.env.HOLD_URL!)).text(),
     }),
@@ -60,7 +61,7 @@ const PUPPETS = {
         yield (await fetch(process.env.HOLD_URL!)).text();
       },
     }),`,
-  ),
+    ),
 };
 
 export type Project = Awaited<ReturnType<typeof createProject>>;
@@ -78,11 +79,11 @@ export async function buildApp({ run, write }: Project): Promise<void> {
   const isOurs = (name: string) => name.startsWith('@aepkit/');
   await run(`node "$ROOT/tools/scripts/pack-kit.mjs" ${names.filter(isOurs).join(' ')}
     npm install ./vendor/*/*.tgz ${names.filter((name) => !isOurs(name)).join(' ')}
-    ${setup.replace(/^npm (?:--prefix|install) .*/gm, '')}
-    mkdir -p lib && cp "$ROOT/docs/examples/support-chat/scripted-model.js" lib/copied-model.js`);
+    ${setup.replace(/^npm (?:--prefix|install) .*/gm, '').replaceAll('PATH/TO/aepkit', '"$ROOT"')}
+    mv lib/scripted-model.js lib/copied-model.js`);
   // Many apps have a route that also matches the path of the WebSocket.
   const catchAll = 'export const GET = () => new Response(null, { status: 404 });';
-  write({ ...FILES, ...PUPPETS, 'app/[...rest]/route.ts': catchAll });
+  write({ ...PUPPETS, 'app/[...rest]/route.ts': catchAll });
   await run('npm run build');
 }
 

@@ -1,5 +1,5 @@
 // Frameworks are large, so only these tests install them, in a project outside the workspace.
-import { mkdirSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 
 import { launch, tempDir } from '@aepkit/testkit';
@@ -7,6 +7,9 @@ import { expect } from 'vitest';
 
 export const ROOT = join(import.meta.dirname, '../../..');
 export const VERSIONS = { next: '16.5.3', react: '19.3.1', 'react-dom': '19.3.1', ai: '7.1.24' };
+
+export const readExample = (path: string) =>
+  readFileSync(join(ROOT, 'docs/examples', path), 'utf8');
 
 type Env = Record<string, string | undefined>;
 

@@ -104,19 +104,16 @@ async function expectOwnRoutes(origin: string): Promise<void> {
 }
 
 describe.each(NAMES)('the snippet for %s', (name) => {
-  it.each(['docs/kit/recipes.md', 'packages/server/README.md'])(
-    'in %s serves POST, SSE and the WebSocket beside the app, and shuts down',
-    async (page) => {
-      const app = await run(name, snippet(page, name), { modules });
-      const sent = await postAll(`${app.origin}/aep/events`);
-      sent.push(await sendOverSocket(`${app.origin}/aep/socket`));
-      expect((await read(`${app.origin}/aep/stream`, sent.length)).sort()).toEqual(sent.sort());
-      expect((await fetch(`${app.origin}/aep/socket`)).status).toBe(426);
-      await expectTokenRequired(`${app.origin}/aep`);
-      await expectOwnRoutes(app.origin);
-      await app.terminate();
-    },
-  );
+  it('of the server serves POST, SSE and the WebSocket beside the app, and shuts down', async () => {
+    const app = await run(name, snippet('packages/server/README.md', name), { modules });
+    const sent = await postAll(`${app.origin}/aep/events`);
+    sent.push(await sendOverSocket(`${app.origin}/aep/socket`));
+    expect((await read(`${app.origin}/aep/stream`, sent.length)).sort()).toEqual(sent.sort());
+    expect((await fetch(`${app.origin}/aep/socket`)).status).toBe(426);
+    await expectTokenRequired(`${app.origin}/aep`);
+    await expectOwnRoutes(app.origin);
+    await app.terminate();
+  });
 
   async function runBinding(binding: string) {
     const saved: string[] = [];
@@ -161,9 +158,7 @@ it.each([
 ] as const)(
   'in %s, a WebSocket that expects to be alone still works',
   async (name, setup, status) => {
-    const code =
-      setup +
-      snippet('packages/server/docs/reference.md', 'Beside a WebSocket that expects to be alone');
+    const code = setup + snippet('packages/server/README.md', 'Beside your own WebSocket');
     const { origin } = await run(name, code, { aep: create(), WebSocketServer });
     await sendOverSocket(`${origin}/aep/socket`);
     await expect(once(new WebSocket(`${origin}/other`), 'open')).rejects.toThrow(status);

@@ -119,7 +119,9 @@ export const FRAMEWORKS = { Hono: withHono, Express: withExpress, Fastify: withF
 /** Returns a program from the section of a page. */
 export function snippet(page: string, heading: string, index = 0): string {
   const text = readFileSync(new URL(`../../../${page}`, import.meta.url), 'utf8');
-  return text.split(`## ${heading}\n`)[1]!.match(/(?<=```js\n)[^]*?(?=```)/g)![index]!;
+  return text.split(`## ${heading}\n`)[1]!.match(/(?<=```(?:js|javascript)\n)[^]*?(?=```)/g)![
+    index
+  ]!;
 }
 
 export interface RunningApp {

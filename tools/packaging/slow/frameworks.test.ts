@@ -1,4 +1,4 @@
-// Runs the framework recipes of docs/kit/own-agent.md as printed, with the versions that they pin.
+// Runs the framework recipes of docs/kit/own-agent.md as they are, with the versions that they pin.
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
@@ -21,16 +21,24 @@ const PATIENT = { timeout: 60_000 };
 const token = 'a-token-for-the-frameworks';
 const lab = inject('lab');
 
-const readSection = (heading: string) =>
-  PAGE.split(/^#+ /m).find((each) => each.startsWith(`${heading}\n`)) ?? '';
-const readProgram = (heading: string) => /^```js\n([^]*?)^```$/m.exec(readSection(heading))![1]!;
+const FILES: Readonly<Record<string, string>> = {
+  'OpenAI Agents SDK': 'openai-agents.mjs',
+  LangGraph: 'langgraph.mjs',
+};
+
+const readExample = (file: string) =>
+  readFileSync(join(ROOT, 'docs/examples/own-agent', file), 'utf8');
+const readProgram = (framework: string) => readExample(FILES[framework]!);
+/** Returns the row of the page's table that says what to install. */
+const readRow = (framework: string) =>
+  PAGE.split('\n').find((line) => line.startsWith(`| [${framework}]`))!;
 
 /** Installs a recipe's packages beside our packed ones. */
-async function install(heading: string, folder: string): Promise<void> {
+async function install(framework: string, folder: string): Promise<void> {
   const ours = inject('packages')
     .filter(({ short }) => short === 'emitter' || short === 'server')
     .map((each) => [each.name, `link:${installedFolder(lab, each)}`] as const);
-  const pinned = findInstalledNames(readSection(heading)).map(
+  const pinned = findInstalledNames(readRow(framework)).map(
     (name) => name.split(/(?<=.)@/) as [string, string],
   );
   await download(folder, Object.fromEntries([...pinned, ...ours]));
@@ -101,12 +109,12 @@ async function start(folder: string, replies: readonly Reply[]) {
   };
 }
 
-describe.each(['OpenAI Agents SDK', 'LangGraph'])('the recipe for %s', (heading) => {
-  const folder = join(lab, heading.replaceAll(' ', '-'));
+describe.each(['OpenAI Agents SDK', 'LangGraph'])('the recipe for %s', (framework) => {
+  const folder = join(lab, framework.replaceAll(' ', '-'));
   const usage = { data: { models: [{ model: 'gpt-5.4', ...TOKENS }] } };
   beforeAll(async () => {
-    await install(heading, folder);
-    writeFileSync(join(folder, 'agent.mjs'), readProgram(heading));
+    await install(framework, folder);
+    writeFileSync(join(folder, 'agent.mjs'), readProgram(framework));
   }, 600_000);
 
   it('runs an allowed tool, and reports the turn with its tokens', async () => {
@@ -172,7 +180,7 @@ describe.each(['OpenAI Agents SDK', 'LangGraph'])('the recipe for %s', (heading)
 it("the OpenAI Agents SDK's recipe asks about an MCP call, and reports its error", async () => {
   const folder = join(lab, 'mcp');
   await install('OpenAI Agents SDK', folder);
-  const [, wrapping] = readSection('OpenAI Agents SDK').match(/(?<=^```js\n)[^]*?(?=^```$)/gm)!;
+  const wrapping = `${readExample('mcp-tools.mjs')}const tools = await wrapTools(server, explain);`;
   const server = `const server = {
     name: 'shop',
     listTools: async () => [{ name: 'refund-order', inputSchema: { type: 'object', properties: {} } }],
@@ -202,7 +210,7 @@ describe('the recipe for your own app', () => {
     const login = 'const findUser = (cookie) => ({ id: cookie });';
     writeFileSync(join(folder, 'your-app.mjs'), `${agent}${login} export { agent, findUser };`);
     const route = "console.log(await aep.listen(0)); await answer({ id: 'kim' }, 'Refund it');";
-    writeFileSync(join(folder, 'app.mjs'), readProgram('In your own app') + route);
+    writeFileSync(join(folder, 'app.mjs'), readExample('own-app.mjs') + route);
   }, 600_000);
 
   /** Follows a turn in the customer's tab, which responds to its request by calling `react`. */

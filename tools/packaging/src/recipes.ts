@@ -1,54 +1,57 @@
-// The programs of docs/kit/recipes.md, in a project with the packages that it says to install.
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+// A server in each framework, in a project with the packed kit, and the app for other runtimes.
+import { cpSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-
-import { findInstalledNames } from '@aepkit/testkit/markdown';
 
 import { readManifest, ROOT } from './workspace.js';
 
-const PAGE = readFileSync(join(ROOT, 'docs/kit/recipes.md'), 'utf8');
+const SERVERS = join(import.meta.dirname, '../drivers/servers');
 
-/** The servers, by the heading of their section. `packages/server` tests the other recipes. */
-export const RECIPES: ReadonlyMap<string, string> = new Map(
-  PAGE.split(/^## /m).flatMap((section) => {
-    const program = /^```js\n([^]*?)^```$/m.exec(section)?.[1];
-    const isServer = program?.includes('process.env.PORT') === true;
-    return isServer ? [[section.slice(0, section.indexOf('\n')), program]] : [];
-  }),
+/** Returns the text of each file in a folder, by name. */
+function readFolder(folder: string): ReadonlyMap<string, string> {
+  return new Map(
+    readdirSync(folder).map((name) => [name, readFileSync(join(folder, name), 'utf8')]),
+  );
+}
+
+/** The servers. `packages/server` tests the snippets of its README, and the other recipes. */
+export const RECIPES: ReadonlyMap<string, string> = readFolder(SERVERS);
+
+/** The files of the app that runs on Bun, Deno and Cloudflare. */
+export const PORTABLE_APP: ReadonlyMap<string, string> = readFolder(
+  join(ROOT, 'docs/examples/any-runtime'),
 );
 
-/** The files of the app that runs on Bun, Deno and Cloudflare, by name. */
-export const PORTABLE_APP: ReadonlyMap<string, string> = new Map(
-  Array.from(
-    PAGE.slice(PAGE.indexOf('## Bun, Deno')).matchAll(/^```js\n(\/\/ (\S+)\n[^]*?)^```$/gm),
-    ([, code = '', name = '']) => [name, code],
-  ),
-);
-
-/** The Event that the page sends with curl. */
-export const SAMPLE_EVENT: string = /-d '([^']+)'/.exec(PAGE)?.[1] ?? '';
+export const SAMPLE_EVENT: string = JSON.stringify({
+  aep: '0.1',
+  id: 'e1',
+  type: 'progress.status',
+  time: '2030-01-31T08:00:00Z',
+  source: 'aep://localhost/agent/demo',
+  agent: 'demo',
+  session: 's1',
+  seq: 0,
+  capture: 'redacted',
+  data: { message: 'Hello' },
+});
 
 /** Returns the file of a recipe. */
-export function recipeFile(lab: string, heading: string): string {
-  return join(lab, 'projects/recipes', `${heading.replaceAll(' ', '-')}.mjs`);
+export function recipeFile(lab: string, name: string): string {
+  return join(lab, 'projects/recipes', name);
 }
 
 /** Writes the project. It is not installed yet. */
 export function writeRecipes(lab: string): void {
   const binding = readManifest(join(ROOT, 'packages/binding-http'));
-  const versions: Readonly<Record<string, string | undefined>> = {
+  const versions = { ...binding.dependencies, ...binding.devDependencies };
+  const dependencies = {
+    '@aepkit/server': '*',
+    '@hono/node-server': versions['@hono/node-server'],
     express: '5.3.0',
     fastify: '5.12.10',
-    ...binding.dependencies,
-    ...binding.devDependencies,
+    hono: versions.hono,
   };
-  const ours = PAGE.match(/(?<=from ')@aepkit\/[\w-]+/g) ?? [];
-  const dependencies = [...ours, ...findInstalledNames(PAGE)].map(
-    (name) => [name, name.startsWith('@aepkit/') ? '*' : versions[name]] as const,
-  );
-  const manifest = { name: 'recipes', dependencies: Object.fromEntries(dependencies) };
+  const manifest = { name: 'recipes', dependencies };
 
-  mkdirSync(join(lab, 'projects/recipes'), { recursive: true });
+  cpSync(SERVERS, join(lab, 'projects/recipes'), { recursive: true });
   writeFileSync(join(lab, 'projects/recipes/package.json'), JSON.stringify(manifest));
-  for (const [heading, program] of RECIPES) writeFileSync(recipeFile(lab, heading), program);
 }

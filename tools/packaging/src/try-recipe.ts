@@ -6,7 +6,7 @@ const TOKEN = 'a-token-for-the-recipes';
 
 /** The server of a recipe. `await using` stops it. */
 export interface RecipeServer extends AsyncDisposable {
-  /** Sends the Event of the page. Returns the status. */
+  /** Sends an Event. Returns the status. */
   send(): Promise<number>;
   /** Returns the stream of all stored Events. */
   read(): Promise<string>;
@@ -19,11 +19,11 @@ export interface RecipeServer extends AsyncDisposable {
  */
 export async function startRecipe(
   lab: string,
-  heading: string,
+  name: string,
   [program = process.execPath, ...args]: readonly string[] = [],
 ): Promise<RecipeServer> {
   const server = launch(program, {
-    args: [...args, recipeFile(lab, heading)],
+    args: [...args, recipeFile(lab, name)],
     env: { PORT: '0', AEP_TOKEN: TOKEN, NO_COLOR: '1', FORCE_COLOR: undefined, HOME: lab },
   });
   const [, port = ''] = await server.output(/^(\d+)\n/);

@@ -44,7 +44,7 @@ it('the references are generated from the TSDoc, the routes and the help', () =>
   expect(read('reference/commands.md')).toMatch(/#### aep history import\n[^#]*--from/);
 });
 
-it("the home page has the README's example", () => {
+it("the home page has the support chat's example", () => {
   expect(read('index.md')).toContain('client.respond(');
 });
 

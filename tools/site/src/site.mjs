@@ -76,11 +76,13 @@ async function writePages(repository) {
     const downloads = /<!-- .* every file here\. -->/.test(text) ? describeSchemaFiles() : '';
     write(join(PAGES, toRoute(file)), toPage(file, text, { sources, repository }) + downloads);
   }
-  const [example] = /^```js\n\/\/ On your server[^]*?^```$/m.exec(readSource('README.md'));
+  const [example] = /^```js\n\/\/ On your server[^]*?^```$/m.exec(
+    readSource('docs/kit/support-chat.md'),
+  );
   const home = readSource('tools/site/vitepress/home.md');
   write(
     join(PAGES, 'index.md'),
-    home.replace(/<!-- The README's example .*/, () => example),
+    home.replace(/<!-- The support chat's example .*/, () => example),
   );
   for (const [file, schema] of Object.entries(listSchemaFiles())) {
     write(join(PAGES, file), JSON.stringify(schema, undefined, 2));

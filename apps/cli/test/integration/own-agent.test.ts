@@ -14,11 +14,13 @@ const PATIENT = { timeout: 60_000, interval: 200 };
 const PYTHON = process.env.AEPKIT_PYTHON ?? 'python3';
 const hasPython = spawnSync('python3', ['--version']).status === 0;
 
-const page = await readFile(new URL('../../../../docs/kit/own-agent.md', import.meta.url), 'utf8');
-// `tools/packaging` runs the recipes for other frameworks.
-const [asking = '', working = '', aiSdk = ''] = page.match(/(?<=^```js\n)[^]*?(?=^```$)/gm) ?? [];
-// `interop/python` runs the two in between.
-const [python = '', , , askingPython = ''] = page.match(/(?<=^```python\n)[^]*?(?=^```$)/gm) ?? [];
+const read = (path: string) =>
+  readFile(new URL(`../../../../docs/${path}`, import.meta.url), 'utf8');
+// `tools/packaging` runs the recipes for other frameworks, and `interop/python` the page's Python.
+const [asking = ''] = /(?<=^```js\n)[^]*?(?=^```$)/m.exec(await read('kit/own-agent.md')) ?? [];
+const working = await read('examples/own-agent/backups.mjs');
+const python = await read('examples/own-agent/agent.py');
+const askingPython = await read('examples/own-agent/ask.py');
 
 const home = await tempDir();
 const aep = aepIn(home.path);
@@ -68,7 +70,7 @@ it('the program that works ends its turn and its session after aep stop', async 
   expect(await waitFor('run.cancelled')).toMatchObject({ session });
 });
 
-/** The model and tools that the guide leaves to the reader. The stream never ends. */
+/** A model and its tools. The stream never ends. */
 const MOCKS = `
   import { jsonSchema, tool } from 'ai';
   import { MockLanguageModelV4 } from 'ai/test';
@@ -92,8 +94,13 @@ const MOCKS = `
   const tools = { refund: tool({ inputSchema: jsonSchema({}), execute: () => console.log('Paid') }) };
 `;
 
-it('the AI SDK program waits for approval, shows its cost, and exits by itself', async () => {
-  const program = run(MOCKS + aiSdk);
+it('an AI SDK program waits for approval, shows its cost, and exits by itself', async () => {
+  const program = run(`${MOCKS}
+    import { observe } from '@aepkit/ai-sdk';
+    import { generateText, isStepCount } from 'ai';
+    const observed = observe({ agent: 'support', ceiling: 'redacted', ask: ['refund'] });
+    const settings = { model, tools, prompt: 'Refund order 7', stopWhen: isStepCount(10) };
+    console.log((await generateText({ ...settings, ...observed })).text);`);
   const { id } = await waitFor('attention.requested', 'support');
   expect(await aep.call(['inbox', 'answer', id, '--option', 'allow'])).toMatchObject({ code: 0 });
   expect(await program.exit).toMatchObject({ code: 0, stdout: 'Paid\nDone\n', stderr: '' });

@@ -1,4 +1,4 @@
-// Runs the short version of this chat that the repository's README and the site's home page show.
+// Runs the short version of this chat that opens its guide, and that the site's home page shows.
 import { readFileSync } from 'node:fs';
 import { compileFunction } from 'node:vm';
 
@@ -12,8 +12,8 @@ import express from 'express';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { z } from 'zod';
 
-const README = readFileSync(new URL('../../../../README.md', import.meta.url), 'utf8');
-const [, EXAMPLE] = /^```js\n(\/\/ On your server[^]*?)^```$/m.exec(README);
+const GUIDE = readFileSync(new URL('../../../kit/support-chat.md', import.meta.url), 'utf8');
+const [, EXAMPLE] = /^```js\n(\/\/ On your server[^]*?)^```$/m.exec(GUIDE);
 
 const REFUND = [
   { type: 'tool-call', toolCallId: 'c1', toolName: 'refund', input: '{"order":1042}' },
@@ -59,7 +59,7 @@ async function runExample() {
 /** A button only works once `onPending` has been told what it's for. */
 const click = (button) => expect.poll(() => button.onclick().then(() => true)).toBe(true);
 
-it("the README's Allow button runs the call", async () => {
+it("the short version's Allow button runs the call", async () => {
   const { allow, refund, types } = await runExample();
   expect(refund).not.toHaveBeenCalled();
   await click(allow);
@@ -67,7 +67,7 @@ it("the README's Allow button runs the call", async () => {
   expect(refund).toHaveBeenCalledOnce();
 });
 
-it("the README's Stop button ends the turn, and the call never runs", async () => {
+it("the short version's Stop button ends the turn, and the call never runs", async () => {
   const { stop, refund, types } = await runExample();
   await click(stop);
   await expect.poll(() => types).toContain('run.cancelled');

@@ -8,7 +8,12 @@ const collapse = (code) => code.replace(/\s+/g, ' ').trim();
 it.each(['support-chat.md', 'manager-approval.md'])(
   'each excerpt in %s comes from the file that it names',
   (guide) => {
-    const excerpts = [...read(`../../../kit/${guide}`).matchAll(/^```js\n(.*)\n([^]*?)^```$/gm)];
+    // readme.test.mjs runs the opening example.
+    const excerpts = [
+      ...read(`../../../kit/${guide}`).matchAll(
+        /^```js\n(?!\/\/ On your server)(.*)\n([^]*?)^```$/gm,
+      ),
+    ];
     expect(excerpts).not.toEqual([]);
     for (const [, comment, code] of excerpts) {
       expect(collapse(read(comment.replace('// ', '../')))).toContain(collapse(code));

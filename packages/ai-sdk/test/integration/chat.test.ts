@@ -1,4 +1,4 @@
-// Runs the README's examples for MCP, a subagent and a web server as printed. One tab has the class
+// Runs the examples of the README and of docs/examples/ai-sdk as they are. One tab has the class
 // that `useChat` wraps, and another has a client of a real server.
 import { readFile } from 'node:fs/promises';
 
@@ -19,14 +19,17 @@ import { observe, type ObserveOptions, pruneUnanswered } from '../../src/index.j
 import { call, lastPrompt, mockModel, refunding, text, typingModel, until } from '../support.js';
 
 const token = 'a-token-for-these-tests-only';
-const [route = '', streaming = '', chatPage = ''] = await readExamples('README.md');
-const [agent = ''] = await readExamples('docs/reference.md');
-const [sharedAgent = '', , rules = ''] = await readExamples('README.md', 'Ask before a tool runs');
-const [files = '', delegating = ''] = await readExamples('README.md', 'Use an MCP server');
+const read = (path: string) => readFile(new URL(`../../${path}`, import.meta.url), 'utf8');
+const EXAMPLES = '../../docs/examples/ai-sdk';
+const route = await read(`${EXAMPLES}/route.mjs`);
+const agent = await read(`${EXAMPLES}/shared-agent.mjs`);
+const [streaming = '', chatPage = ''] = await readExamples('Stream the answer to every tab');
+const [sharedAgent = '', , rules = ''] = await readExamples('Ask before a tool runs');
+const [files = '', delegating = ''] = await readExamples('Use an MCP server');
 
-/** Returns the examples of a page, from a section onward. */
-async function readExamples(page: string, heading = 'In a web server'): Promise<string[]> {
-  const text = await readFile(new URL(`../../${page}`, import.meta.url), 'utf8');
+/** Returns the README's examples, from a section onward. */
+async function readExamples(heading: string): Promise<string[]> {
+  const text = await read('README.md');
   const section = text.slice(text.indexOf(`## ${heading}`));
   return section.match(/(?<=^```js\n)[^]*?(?=^```$)/gm) ?? [];
 }
@@ -227,6 +230,10 @@ it("the README's approval rules deny, approve and ask about the README's tools",
   expect(refunded()).toEqual([10, 30]);
 });
 
+it("the examples in files have the README's model and tools", async () => {
+  expect(await read(`${EXAMPLES}/agent.mjs`)).toContain(sharedAgent.replace('// agent.mjs', ''));
+});
+
 it('an agent asks with the settings that prepareCall gives it, and keeps its own rules', async () => {
   const page = await openPage();
   const { tools, model, refunded } = await refundingEach(900, 10);
@@ -237,7 +244,11 @@ it('an agent asks with the settings that prepareCall gives it, and keeps its own
     request: new Request('http://127.0.0.1/'),
     messages: [{ role: 'user', content: 'Refund order 7' }],
   };
-  const answer = evaluate<string>(agent, scope, 'result.text');
+  const answer = evaluate<string>(
+    agent,
+    scope,
+    '(await answer({ emitter, id, messages, request })).text',
+  );
   await page.allow(await page.find('attention.requested'));
   expect([await answer, refunded()]).toEqual(['Done', [10]]);
 });

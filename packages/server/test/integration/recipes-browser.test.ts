@@ -163,19 +163,16 @@ describe('in Chromium', () => {
       expect(await inPage(`greet('/socket')`)).toBe('hello');
     });
 
-    it.each(['packages/server/README.md', 'docs/kit/recipes.md'])(
-      "in %s keeps the app's headers and cookies, and stays live",
-      async (file) => {
-        const { inPage } = await start(name, file);
-        const response = await inPage(`request('/aep/stream')`);
-        expect(response).toMatchObject(kept('GET', 200));
-        expect(response).toHaveProperty('vary', expect.stringMatching(/origin/i));
-        await inPage(`listen('/aep/stream?access_token=${token}', 'session.started')`);
-        expect(await inPage(`post('/aep/events', json)`)).toMatchObject(kept('POST', 202));
-        expect(await inPage('received')).toBe(wire.json);
-        expect(await inPage(`greet('/aep/socket?access_token=${token}')`)).toBe('hello');
-      },
-    );
+    it("of the server keeps the app's headers and cookies, and stays live", async () => {
+      const { inPage } = await start(name, 'packages/server/README.md');
+      const response = await inPage(`request('/aep/stream')`);
+      expect(response).toMatchObject(kept('GET', 200));
+      expect(response).toHaveProperty('vary', expect.stringMatching(/origin/i));
+      await inPage(`listen('/aep/stream?access_token=${token}', 'session.started')`);
+      expect(await inPage(`post('/aep/events', json)`)).toMatchObject(kept('POST', 202));
+      expect(await inPage('received')).toBe(wire.json);
+      expect(await inPage(`greet('/aep/socket?access_token=${token}')`)).toBe('hello');
+    });
   });
 
   it("the README's EventSource gets each Event once across a reconnect", async () => {

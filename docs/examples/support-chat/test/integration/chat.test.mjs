@@ -4,7 +4,6 @@ import { skipUnless } from '@aepkit/testkit/system';
 import { buildSync } from 'esbuild';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 
-import { findProgram } from '../tutorial.mjs';
 import {
   describeDeployments,
   FOLDER,
@@ -337,9 +336,9 @@ describe('the support chat in Chromium', () => {
     expect(app.effects()).toEqual([]);
   });
 
-  it("the tutorial's React hook allows a call", async () => {
+  it('the React hook allows a call', async () => {
     const app = await startApp();
-    const contents = `${findProgram('In React')}
+    const contents = `import { Approvals } from './react.jsx';
       import { StrictMode } from 'react';
       import { createRoot } from 'react-dom/client';
       createRoot(document.body).render(<StrictMode><Approvals /></StrictMode>);`;
