@@ -15,33 +15,29 @@ const EXPORTED_NAME = /(?<=^export )default|(?<=^export (?:async function|functi
 const RUN_ELSEWHERE = {
   // apps/cli: binding-guide, own-agent, plugin-examples, reset-connection, toy-log and interop.
   // Here: frameworks
-  'docs/kit/own-agent.md': 11,
+  'docs/kit/own-agent.md': 4,
   'docs/kit/write-a-binding.md': 6,
   'docs/kit/write-a-log.md': 2,
   'docs/reference/compatibility.md': 2,
   'packages/monitor/plugins/docs/core.md': 1,
   'packages/monitor/plugins/docs/live.md': 2,
   'packages/plugin/README.md': 4,
-  // apps/collector: reader
-  'packages/client/docs/reference.md': 1,
   // docs/examples/support-chat
-  'docs/kit/manager-approval.md': 4,
-  'docs/kit/support-chat.md': 9,
+  'docs/kit/manager-approval.md': 1,
+  'docs/kit/support-chat.md': 3,
   // packages/ai-sdk: chat
-  'packages/ai-sdk/README.md': 5,
-  'packages/ai-sdk/docs/reference.md': 1,
+  'packages/ai-sdk/README.md': 4,
   // packages/monitor: adapters and agents
   'docs/contributing/adapters.md': 1,
   'packages/monitor/agents/README.md': 3,
   // packages/server: frameworks, recipes-browser, next and components. Here: recipes and runtimes
-  'docs/kit/nextjs.md': 7,
-  'docs/kit/recipes.md': 16,
+  'docs/kit/nextjs.md': 1,
+  'docs/kit/recipes.md': 3,
   'packages/binding-http/README.md': 3,
   'packages/binding-sse/README.md': 5,
   'packages/binding-ws/README.md': 3,
   'packages/client/README.md': 1,
-  'packages/server/README.md': 3,
-  'packages/server/docs/reference.md': 1,
+  'packages/server/README.md': 4,
   // tools/network: guides
   'docs/kit/export.md': 1,
   'docs/kit/partitions.md': 1,
