@@ -4,21 +4,25 @@ import { CodedError, isStatusError } from '@aepkit/utils';
  * Code of an {@link EnvelopeError}.
  *
  * - `invalid-utf8`: the bytes are not UTF-8.
- * - `byte-order-mark`: the text starts with U+FEFF.
+ * - `byte-order-mark`: the text starts with U+FEFF. If you read files, remove it and try again.
  * - `invalid-json`: the text is not one JSON value.
  * - `not-json`: a value has no JSON form: `NaN`, a function, a `bigint` inside `data`, an object
  *   with a `toJSON` method.
  * - `duplicate-member`: an object has the same member twice, with or without escapes in its name.
  * - `too-deep`: more levels of arrays and objects than `maxDepth`.
  * - `too-large`: more bytes than `maxBytes`, or more than 524,288 values.
- * - `lone-surrogate`: a name or a string outside `data` contains a lone surrogate.
+ * - `lone-surrogate`: a name or a string outside `data` contains half of a surrogate pair, or the
+ *   text has an unescaped one.
  * - `not-an-object`: the value is not a JSON object.
- * - `missing-attribute`: a required context attribute is missing.
- * - `forbidden-attribute`: the type does not allow the attribute (AEP-0001 §5.2).
+ * - `missing-attribute`: a required context attribute is missing. `session` and `seq` depend on the
+ *   type.
+ * - `forbidden-attribute`: the type does not allow the attribute, such as `seq` on a command or
+ *   `session` on `agent.*` (AEP-0001 §5.2).
  * - `unsupported-version`: `aep` is another version.
- * - `invalid-type`: `type` does not follow AEP-0001 §6.
+ * - `invalid-type`: `type` follows neither grammar of AEP-0001 §6. Unregistered types are valid.
  * - `invalid-attribute`: a context attribute or `data` has an invalid value.
- * - `unsafe-integer`: `seq` or `epoch` is above 2^53−1.
+ * - `unsafe-integer`: `seq` or `epoch` is above 2^53−1, where rounding could give two Events the
+ *   same position.
  * - `invalid-name`: the name of an extension attribute is not `[a-z0-9]{1,20}`.
  * - `reserved-name`: an extension attribute has the name of a core attribute. Only reported when
  *   emitting.

@@ -4,7 +4,7 @@ import { CodedError } from '@aepkit/utils';
  * Why a plugin's state can't be used. Its file is left untouched.
  *
  * - `newer-schema`: it was saved by a definition with a higher `version`.
- * - `migration-failed`: `migrate` threw, or its result fails the schema.
+ * - `migration-failed`: `migrate` threw the error in `cause`, or its result failed the schema.
  */
 export type StateErrorCode = 'newer-schema' | 'migration-failed';
 

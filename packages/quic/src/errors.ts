@@ -1,6 +1,21 @@
 import { CodedError } from '@aepkit/utils';
 
-/** Why an operation failed. docs/reference.md explains each code. */
+/**
+ * Why an operation failed.
+ *
+ * - `closed`: one side closed the connection.
+ * - `reset`: the sender aborted the stream.
+ * - `stopped`: the receiver declined the rest of the stream.
+ * - `unreachable`: the server didn't respond, or is full or shutting down.
+ * - `untrusted`: one side doesn't trust the other's key.
+ * - `wrong-alpn`: the two sides name different protocols.
+ * - `lost`: the peer stopped responding, or has restarted.
+ * - `protocol-error`: one side violated the QUIC or TLS protocol.
+ * - `internal`: the module has panicked. Its connections end, and a new instance takes over the
+ *   socket.
+ * - `invalid-identity`: the key or its file cannot be used.
+ * - `unavailable`: the port cannot be opened, or a clone of the repository lacks the module.
+ */
 export type QuicErrorCode = keyof typeof MESSAGES;
 
 const MESSAGES = {

@@ -7,7 +7,23 @@ import {
   WeidaEncodeError,
 } from '@aepkit/weida-codec';
 
-/** Why an operation failed. docs/reference.md explains each code. */
+/**
+ * Why an operation failed. A socket can't carry the reason for a close, so its other side sees
+ * `connection-lost`.
+ *
+ * - `unknown-endpoint`, `unsupported`: the path does not exist, or serves another pattern.
+ * - `rejected`: the caller has no permission, the queue is full, or the handler rejected the
+ *   request.
+ * - `no-reply`, `internal`: the handler returned `undefined`, or threw.
+ * - `canceled`, `timeout`: one side gave up, or the call timed out.
+ * - `connection-lost`, `shutdown`, `restarting`: the connection broke, or was closed.
+ * - `negotiation-failed`, `protocol-violation`, `limit-exceeded`: the sides did not agree, or one
+ *   broke a rule or a limit.
+ * - `untrusted`: one side doesn't trust the other's key.
+ * - `unreachable`, `unavailable`: no server is listening, or the address cannot be used.
+ * - `too-large`, `invalid-payload`, `invalid-argument`: a payload is too large or not JSON, or an
+ *   argument is wrong.
+ */
 export type WeidaErrorCode = keyof typeof MESSAGES;
 
 /** The default message of each code. */
