@@ -21,7 +21,7 @@ export type EventInput = { readonly event: JsonValue } | { readonly text: string
 export type EnvelopeCase = CaseBase &
   (EventInput | { readonly base64: string }) & { readonly verdict: 'accept' | 'reject' };
 
-/** Does `data` match the schema of the type? */
+/** Does `data` match the schema of the type? These Events declare the capture level `full`. */
 export type PayloadCase = CaseBase & EventInput & { readonly verdict: 'accept' | 'reject' };
 
 /** May an emitter send this Event? Ignoring a recommendation is allowed. */

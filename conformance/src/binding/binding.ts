@@ -23,6 +23,9 @@ export interface Binding {
   /**
    * Starts the binding's server. Called again to test restarts.
    *
+   * Existing clients have to reach the new server. If `url` is a broker's address, `port` is the
+   * broker's too, so ignore it.
+   *
    * @param port 0 the first time, and on a restart the port in the `url` that it returned
    */
   serve(backend: Backend, port: number): BindingServer | Promise<BindingServer>;
@@ -37,6 +40,9 @@ export interface Binding {
   readonly skip?: Readonly<Record<string, string>>;
   /**
    * Timeout per check, in milliseconds.
+   *
+   * If your server relies on a lease to end the subscriptions of readers that left, the check
+   * `close` needs that lease to be shorter.
    *
    * @defaultValue 60_000
    */

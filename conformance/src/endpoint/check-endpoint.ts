@@ -28,6 +28,8 @@ const MAX_DETAIL_LENGTH = 1_000;
  * Runs the checks in order and yields their results. They leave Events from the agent
  * `aep-conformance` at the endpoint, in sessions that start with `conformance-`.
  *
+ * Rounding an integer above 2^53 inside `data` is only a warning.
+ *
  * @throws {@link ConformanceError} if the endpoint is unreachable or rejects the token, or `only`
  * names an unknown check
  * @throws TypeError if the URL is invalid

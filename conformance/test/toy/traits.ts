@@ -1,4 +1,7 @@
-/** Mistakes that the author of a server could make, by the check that has to catch them. */
+/**
+ * Mistakes that the author of a server could make, by the check that has to catch them. If the
+ * checker misses a bug in a real server, add it here.
+ */
 export const BUGS = {
   discovery: ['states its version as a string', 'states no buffer size'],
   versions: ['ignores the version header', 'lists no versions with 426'],

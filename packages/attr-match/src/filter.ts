@@ -13,6 +13,8 @@ export type Unwrapped<T> =
 
 /**
  * An immutable, compiled filter (AEP-0003 §6), as returned by `compileFilter` and `parseFilter`.
+ *
+ * A filter that can never match, such as `{ "epoch": "0" }`, is still valid.
  */
 export interface Filter {
   /**

@@ -56,6 +56,8 @@ interface Route {
  * A POST is checked for host and origin, the `emit` scope, version, content type, size, content and
  * its token's restrictions, in that order, and is accepted atomically.
  *
+ * Unlike `receiveEvents`, it also answers CORS requests.
+ *
  * @throws TypeError if an endpoint is invalid
  * @example
  * ```ts

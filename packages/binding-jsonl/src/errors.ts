@@ -72,7 +72,7 @@ export class JsonlWriteError extends JsonlError<JsonlWriteErrorCode> {
 /**
  * Why a follower stopped.
  *
- * - `not-a-file`: the path is a folder, a pipe or a device.
+ * - `not-a-file`: the path is a folder, a pipe or a device. Read pipes with `readJsonl`.
  * - `unreadable`: the file or its folder cannot be read. See `cause`.
  * - `invalid-position`: `from` is not a position that a follower returned.
  */

@@ -17,6 +17,8 @@ export const AGENT_LOG_NAME = '%agent.jsonl';
  * `{root}/{agent}/%agent.jsonl` if it has no session. Ids are escaped, so they can't point outside
  * `root` (AEP-0003 §3.1, §9.6).
  *
+ * Different ids never share a file, even on a case-insensitive file system.
+ *
  * @throws {@link JsonlWriteError} `invalid-name` if an id is empty or contains a lone surrogate
  *
  * @example

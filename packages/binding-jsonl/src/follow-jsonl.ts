@@ -32,6 +32,10 @@ import { type WakeReason, Watcher } from './watcher.js';
  * `live: false`, it ends after the existing lines, with a `tail` item if the last one has no line
  * feed yet. The follower never reads ahead of its caller.
  *
+ * A copy that's seen while it's still shorter, as with a slow `cp`, is read from its start. There's
+ * no `lost` for a gzip file whose size shows that you have all of its lines, or for a file that was
+ * deleted, moved or given a name such as `app.1.log` before the follower saw it.
+ *
  * @throws RangeError or TypeError if an option is invalid
  * @throws {@link JsonlFollowError} `invalid-position` if `from` is malformed; while iterating,
  * `not-a-file` or `unreadable` if the path can't be read

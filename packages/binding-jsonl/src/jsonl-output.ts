@@ -24,6 +24,8 @@ const OPTIONS: OptionNames<JsonlOutputOptions> = { ...OUTPUT_LIMITS };
  *
  * If the reader closes a pipe, `append` rejects with `broken-pipe` from then on.
  *
+ * It has no `close`, since the stream is yours to end.
+ *
  * @example
  * ```ts
  * const output = new JsonlOutput(process.stdout);

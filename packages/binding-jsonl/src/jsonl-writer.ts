@@ -15,6 +15,9 @@ const OPTIONS: OptionNames<JsonlWriterOptions> = { path: true, ...COMMON_OPTIONS
  * into the next one. The writer looks up the path before each write, so it switches to the new file
  * when another process rotates the log.
  *
+ * Network file systems don't guarantee that such writes stay whole. If the file doesn't end in a
+ * line feed, the next write adds one first. After a short write, the whole line is retried once.
+ *
  * @example
  * ```ts
  * const writer = new JsonlWriter({ path: 'events.jsonl' });
@@ -47,6 +50,8 @@ export class JsonlWriter implements JsonlAppender {
    * Renames the file and returns its new path, so that the next append creates a new file. Returns
    * `undefined` if the file is empty or missing, or if another process has just renamed it. If the
    * path is a symlink, its target is renamed.
+   *
+   * The new path is `{path}.{time}-{random}`.
    *
    * @throws {@link JsonlWriteError} `rotate-failed` if the path is a folder or the rename fails, or
    * `closed` after `close()`

@@ -1,4 +1,4 @@
-// The topics and messages shared by server and client, as described in docs/reference.md.
+// The topics and messages shared by server and client.
 import type { Interest } from '@aepkit/binding';
 import type { Position } from '@aepkit/envelope';
 

@@ -41,6 +41,14 @@ export interface MqttServer {
 /**
  * Accepts and delivers Events over MQTT 3.1.1.
  *
+ * It isn't a general-purpose broker, so clients can't reach each other, and nothing is retained.
+ * When a client disconnects, the server handles all that it has received, and then publishes the
+ * client's last will, unless it sent DISCONNECT.
+ *
+ * A connection is closed without a reason if it has over 1,024 QoS 2 messages in flight, or its
+ * caller exceeds its share of `maxPendingBytes`. A caller's share of that, and of `maxConnections`,
+ * is three quarters of what the others leave.
+ *
  * @throws the system's error if the port can't be bound
  * @example
  * ```ts

@@ -28,6 +28,8 @@ const PREFLIGHT_HEADERS = {
  * request is rejected before the stream starts, with 400 (`invalid-filter` or `limit-exceeded`),
  * 401, 403 or 421 (`unauthorized`), 405, 406 or 503.
  *
+ * Unlike `streamEvents`, it also supports CORS, cursors, prefixes and `access_token`.
+ *
  * @throws RangeError if an option is invalid
  * @example
  * ```ts

@@ -6,8 +6,8 @@ import { CodedError, isStatusError } from '@aepkit/utils';
  * - `invalid-utf8`: the bytes are not UTF-8.
  * - `byte-order-mark`: the text starts with U+FEFF. If you read files, remove it and try again.
  * - `invalid-json`: the text is not one JSON value.
- * - `not-json`: a value has no JSON form: `NaN`, a function, a `bigint` inside `data`, an object
- *   with a `toJSON` method.
+ * - `not-json`: a value has no JSON form, such as `NaN`, a function, a cycle, or a `Date` or other
+ *   object with a `toJSON` method.
  * - `duplicate-member`: an object has the same member twice, with or without escapes in its name.
  * - `too-deep`: more levels of arrays and objects than `maxDepth`.
  * - `too-large`: more bytes than `maxBytes`, or more than 524,288 values.

@@ -24,6 +24,10 @@ import { unsafeIntegers } from './unsafe-integers.js';
  * becoming `bigint`s beyond ±(2^53−1). Numbers inside `data` may be rounded in `event`, but never
  * in `json`.
  *
+ * It's strict because duplicate members let two parsers read different Events from one text, which
+ * is dangerous if one of them decides who may see it. Invalid text in an attribute would break
+ * whatever routes or indexes the Event.
+ *
  * @throws {@link EnvelopeError} if the input isn't a valid Event
  * @throws TypeError if it's neither text nor bytes
  * @throws RangeError if a limit is invalid

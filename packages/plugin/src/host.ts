@@ -29,7 +29,13 @@ export interface Host {
   readonly id: string;
   /** What a binding serves. It applies the endpoint's access rules and limits for you. */
   readonly backend: Backend;
-  /** Stores Events, and sends them to consumers. It enforces scopes and revoked tokens. */
+  /**
+   * Stores Events, and sends them to consumers. It enforces scopes and revoked tokens.
+   *
+   * Pass it the `Principal` from `access`, and it also enforces restrictions and session ownership.
+   * One that you construct counts as a separate sender, unless it has `sender: OWNER` from
+   * `@aepkit/access`. Show `connections()` only to callers who may read every session.
+   */
   readonly hub: Hub;
   /** Authenticates callers, and enforces the rate limit. */
   readonly access: Access;

@@ -9,7 +9,10 @@ import type { Needs, Service, Services } from './service.js';
 // eslint-disable-next-line @typescript-eslint/no-generated-empty-object-type -- it has no keys
 export type Empty = Record<never, never>;
 
-/** The values of a plugin's own settings, plus the shared ones. */
+/**
+ * The values of a plugin's own settings, plus the shared ones, such as `port`, `public-url` and
+ * `max-event-bytes`. In a collector, they include `data`.
+ */
 export type PluginValues<S extends Settings> = Values<S> & EndpointValues;
 
 /**
@@ -17,6 +20,9 @@ export type PluginValues<S extends Settings> = Values<S> & EndpointValues;
  *
  * An endpoint calls every plugin's `check` and then every plugin's `setup`, in list order. It then
  * starts listening and runs each {@link Lifecycle}.
+ *
+ * A plugin that is missing, has the wrong shape, lacks a service or throws in `setup` aborts
+ * startup. All plugins are then closed, and nothing is deleted.
  */
 export interface Plugin<S extends Settings = Settings, N extends Needs = Needs> {
   /** A unique name for messages, made of lowercase letters, digits and dashes. */
@@ -46,7 +52,11 @@ export interface Plugin<S extends Settings = Settings, N extends Needs = Needs> 
     values: PluginValues<S>,
     services: Services<N>,
   ): Lifecycle<S> | undefined | Promise<Lifecycle<S> | undefined>;
-  /** Yields its part of `aep doctor`. It runs in that command's process, not in the endpoint. */
+  /**
+   * Yields its part of `aep doctor`. It runs in that command's process, not in the endpoint.
+   *
+   * That command only checks the monitor. Read your state with `readState`.
+   */
   doctor?(
     values: PluginValues<S>,
     context: DoctorContext,
@@ -59,6 +69,8 @@ export interface Plugin<S extends Settings = Settings, N extends Needs = Needs> 
  *
  * If startup fails, the endpoint calls `stop` and `close` on every plugin that was set up, so both
  * must be safe to call without `start`.
+ *
+ * `stop` and `close` time out after 30 seconds.
  */
 export interface Lifecycle<S extends Settings = Settings> {
   /**

@@ -3,6 +3,15 @@
 //
 //   --force            build even if the sources have not changed, to use a newer compiler.
 //   --work-dir FOLDER  keep the compiler and its output there, so that the next build is quick.
+//
+// It uses rustup if that has the target, and otherwise downloads 350 MB of packages from Debian
+// testing, which is how releases are built. Ubuntu needs a recent `debian-archive-keyring` for
+// that: the keys in 22.04 are too old.
+//
+// cargo gets your variables for proxies and certificates, but not others, such as RUSTFLAGS. To use
+// a mirror of crates.io, set CARGO_HOME to the folder with your config.toml. To update the crates,
+// run `cargo update` in `rust`, review the difference, and build. A test then gives you the new
+// value for SOURCES_HASH.
 import {
   cpSync,
   existsSync,

@@ -30,6 +30,9 @@ interface ConnectionOptions {
 /**
  * A connection to one peer. Use `open` and `accept`, or avoid a promise per stream by calling
  * `tryOpen` and `tryAccept` from `onChange`.
+ *
+ * There is no session resumption, 0-RTT or unreliable datagram. Throughput is limited by datagrams
+ * of 1,200 bytes, and because WebAssembly has no cipher instructions.
  */
 export class QuicConnection {
   /** The IP address that the peer had during the handshake. */

@@ -15,7 +15,8 @@ import { bindSocket } from './socket.js';
 
 export interface ListenOptions extends Partial<Limits> {
   /**
-   * IP address.
+   * IP address. Node can't choose a datagram's source address, so if the machine has several on one
+   * network, name the one that clients use instead of `0.0.0.0`.
    *
    * @defaultValue `127.0.0.1`
    */

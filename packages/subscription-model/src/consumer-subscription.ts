@@ -25,6 +25,10 @@ export interface ConsumerSubscription {
    * Where to resume after a restart (§5, C6): every event up to here is settled, meaning that you
    * processed it, or rejected it and the producer gave up. `undefined` if the transport has no
    * cursors or no position is known yet.
+   *
+   * After an unreadable message, it stays where it is for the rest of the session. During a replay,
+   * an event that matches several subscriptions advances none of their cursors until the `replayed`
+   * item. Store it after those items too.
    */
   readonly cursor: string | undefined;
 }

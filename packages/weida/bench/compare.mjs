@@ -229,7 +229,7 @@ export async function compareLibraries(bench, libraries, cases, streamTitle) {
   const sides = [];
   for (const [name, library] of Object.entries(libraries)) {
     if (library) sides.push(await startSide(name, library, shared));
-    else bench.say(`${name} is left out. docs/reference.md says how to install it`);
+    else bench.say(`${name} is left out. tools/bench/README.md says how to install it`);
   }
 
   for (const [index, each] of cases.entries()) {

@@ -132,6 +132,10 @@ export class Publisher {
    * `maxWaitMs`. If none is left, the source is closed early. Subscribers give up on a source that
    * pauses for longer than their own `idleTimeoutMs`.
    *
+   * While others are waiting, a subscriber only gets half of `idleTimeoutMs` to catch up. One that
+   * was dropped from the previous message is dropped again if it still has no free stream.
+   * Subscribers that read concurrent messages in different orders keep each other waiting.
+   *
    * @throws {@link WeidaError} `internal` if the source throws while a subscriber is left,
    * `invalid-argument` if the message is invalid, or `shutdown` if the publisher is closed
    * @throws RangeError if `maxWaitMs` is invalid
@@ -147,6 +151,8 @@ export class Publisher {
   /**
    * Resolves to true once every subscriber has a free stream, or to false after `timeoutMs` (one
    * second if omitted). In a burst, await it before each `publish`.
+   *
+   * It doesn't wait for a first subscriber.
    */
   ready(timeoutMs: number = DEFAULT_READY_TIMEOUT_MS): Promise<boolean> {
     const isFull = (client: Client | undefined): boolean =>

@@ -17,6 +17,9 @@ import { Condition } from './waiting.js';
 /**
  * Asks the receiver of a message to report its progress (weida §6.7). It doesn't have to, and the
  * message succeeds either way (weida §6.2).
+ *
+ * If the call fails, its report ends with the same error. Closing the client ends it too, so wait
+ * for `onEnd` or use `drain`. A queue reports level 2 itself, and forwards its consumer's records.
  */
 export interface ReportOptions {
   /** Up to 16 levels: 2 is accepted, 5 is processed, and those from 16 are yours to define. */

@@ -38,6 +38,9 @@ const OPTIONS: OptionNames<WeidaClientOptions> = {
  * Creates a client that sends Events as weida requests, and reads them as streamed replies. It
  * connects on first use.
  *
+ * Each subscription has its own connection, of which a key can have 64. An open client can keep the
+ * process alive. If either side doesn't trust the other's key, calls fail with `unauthorized`.
+ *
  * @param address a Unix socket path, or a weida address such as `weida://FINGERPRINT@HOST:PORT`
  * @throws TypeError if the address is invalid, or needs an `identity`
  * @throws RangeError if an option is out of range

@@ -3,7 +3,12 @@ import type { Server } from '@aepkit/weida';
 
 import { settings, type WeidaSettings } from './settings.js';
 
-/** Serves `/events` and `/stream` at the addresses in the `weida` setting, if there are any. */
+/**
+ * Serves `/events` and `/stream` at the addresses in the `weida` setting, if there are any.
+ *
+ * This entry needs the optional peers `@aepkit/plugin` and `@aepkit/config`. The endpoint's limits
+ * on Events, bodies, connections and queues apply, and each connection can have 32 requests open.
+ */
 export const weidaPlugin: Plugin<WeidaSettings> = {
   name: 'weida',
   settings,

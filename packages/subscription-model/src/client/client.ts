@@ -62,6 +62,9 @@ export class SubscriptionClient implements AsyncDisposable {
  * Creates a client for an aepkit collector's base URL, or for any producer's `ws:` or `wss:` URL.
  * If the URL or token can change, pass a function, which is called before each connection.
  *
+ * A relay or collector that says `nothing is served under this path` was started without
+ * `--subscriptions`.
+ *
  * @throws TypeError if the URL or token is invalid
  * @throws RangeError if a limit is invalid
  * @example

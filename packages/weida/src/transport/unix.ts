@@ -1,3 +1,5 @@
+// This uses `node:net` rather than plain descriptors, because polling those with `koffi` crashes
+// the process when a worker thread is terminated.
 import { createConnection, createServer, type Socket } from 'node:net';
 import { setImmediate } from 'node:timers/promises';
 
