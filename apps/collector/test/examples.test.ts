@@ -11,7 +11,7 @@ import { describe, expect, it, onTestFinished } from 'vitest';
 
 import { post, start } from './support.js';
 
-const GUIDE = new URL('../../../packages/endpoint/docs/subscriptions.md', import.meta.url);
+const GUIDE = new URL('../../../docs/kit/subscriptions.md', import.meta.url);
 const SAMPLES = new URL('../../../docs/examples/events.jsonl', import.meta.url);
 
 const TOKEN = 'a-token-that-is-long-enough-for-this-test';

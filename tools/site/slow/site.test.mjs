@@ -53,7 +53,7 @@ it('the schemas are served as files', async () => {
   expect(await get('aep-event.schema.json')).toEqual(eventSchema);
   expect(await get('types/tool.failed.schema.json')).toEqual(payloadSchemas['tool.failed']);
   expect(await get('openapi.json')).toEqual(OPENAPI);
-  expect(read('reference/schemas.html')).toContain('schemas/0.1/types/tool.failed.schema.json');
+  expect(read('reference/http.html')).toContain('schemas/0.1/types/tool.failed.schema.json');
 });
 
 it('every link in llms.txt leads to the Markdown of a page', async () => {

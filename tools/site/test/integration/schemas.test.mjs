@@ -10,7 +10,7 @@ import { readSource } from '../../src/pages.mjs';
 import { listSchemaFiles } from '../../src/schemas.mjs';
 
 const PYTHON = process.env.AEPKIT_PYTHON ?? 'python3';
-const [, PROGRAM] = /^```python\n([^]*?)^```$/m.exec(readSource('docs/reference/schemas.md'));
+const [, PROGRAM] = /^```python\n([^]*?)^```$/m.exec(readSource('docs/reference/http.md'));
 
 it("the Python example checks envelopes and payloads against the site's schemas", async () => {
   skipUnless(
