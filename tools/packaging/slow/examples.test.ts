@@ -45,9 +45,9 @@ const RUN_ELSEWHERE = {
   'README.md': 1,
   'docs/kit/first-steps.md': 3,
   'docs/kit/process-events.md': 2,
-  'packages/endpoint/docs/subscriptions.md': 2,
+  'docs/kit/subscriptions.md': 2,
   // tools/site: schemas
-  'docs/reference/schemas.md': 1,
+  'docs/reference/http.md': 1,
 };
 
 /** Returns the files of a walkthrough that a command runs, and those that they import. */

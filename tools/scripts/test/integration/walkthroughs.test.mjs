@@ -184,7 +184,7 @@ it("the collector's README puts its stored and new Events on a page", async () =
 it.each([
   ['docs/kit/first-steps.md', ['server.mjs', 'agent.mjs', 'watch.mjs']],
   ['docs/kit/process-events.md', ['save-failures.mjs', 'worker.mjs']],
-  ['packages/endpoint/docs/subscriptions.md', ['order.mjs', 'billing.mjs']],
+  ['docs/kit/subscriptions.md', ['order.mjs', 'billing.mjs']],
 ])('the programs in %s print what the page shows', async (path, files) => {
   const page = await readPage(path);
   const programs = codeBlocks(page, 'js');
