@@ -10,8 +10,10 @@ import { CodedError, isStatusError } from '@aepkit/utils';
  * - `query-token-not-allowed`: this route does not accept a token in the URL (401).
  * - `insufficient-scope`: the caller lacks the required scope (403).
  * - `proof-needed`: the `owner-token` file or the local key can only emit and observe (403).
- * - `host-not-allowed`: the `Host` header is missing, invalid or unknown (421).
- * - `origin-not-allowed`: the request came from another website (403).
+ * - `host-not-allowed`: the `Host` header is missing, invalid or unknown. Add the name that clients
+ *   use to `publicUrls`, or to a server's `public-url` (421).
+ * - `origin-not-allowed`: the request came from a page on another origin. To accept it, set
+ *   `allowedOrigins`, or a server's `allowed-origin` (403).
  * - `proxied-without-token`: the request came from another machine, but the endpoint allows
  *   anonymous callers and so only serves this one (403).
  * - `not-logged-in`: a login returned no user, or one that has expired (401).

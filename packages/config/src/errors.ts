@@ -2,9 +2,10 @@
  * Why settings were rejected.
  *
  * - `unreadable-file`: the settings file can't be read.
- * - `invalid-file`: the file isn't valid TOML.
+ * - `invalid-file`: the file isn't valid TOML. The message names the line and column.
  * - `unknown-key`: no setting has this name; `suggestion` is the closest match.
- * - `invalid-value`: the value has the wrong type or is out of range.
+ * - `invalid-value`: the value has the wrong type or is out of range, and the message says what's
+ *   allowed. Values in the file are typed, so `port = "80"` is invalid there.
  * - `unwritable-file`: the settings file can't be changed.
  * - `setting-fixed`: the change would have no effect, because a flag or variable overrides the
  *   file.

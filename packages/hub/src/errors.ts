@@ -20,19 +20,19 @@ const STATUS = {
  * Why the hub rejected a request.
  *
  * - `invalid-event`: a batch entry isn't a `WireEvent`.
- * - `unauthorized`: the principal lacks the scope, or the connection's role forbids the request
- *   (AEP-0003 §8).
+ * - `unauthorized`: the principal lacks the scope `emit` or `observe`, its `ceiling` is unknown, or
+ *   an emitter tried to subscribe (AEP-0003 §8).
  * - `command-refused`: a command was batched with other Events, didn't arrive over a duplex
  *   connection, or couldn't be routed: see `refusal` (AEP-0004 §4.1).
  * - `session-taken`: an Event is for a session that belongs to another sender.
  * - `user-changed`: a subscription's cursor was issued to another user of a login.
- * - `invalid-filter`: a subscription's `filter`, `from`, `capture` or `id` is invalid (AEP-0003
- *   §6.5).
+ * - `invalid-filter`: a subscription's `filter`, `from`, `capture` or `id` is invalid, or the id is
+ *   in use (AEP-0003 §6.5).
  * - `limit-exceeded`: a limit was reached, and `detail` says which (AEP-0003 §6.5).
  * - `unavailable`: the log didn't confirm the batch, though a shared log may have stored it, or
  *   the redaction pipeline failed. Safe to retry.
  * - `overloaded`: too much data is waiting to be committed. Retry later.
- * - `closing`: the endpoint is shutting down.
+ * - `closing`: the endpoint or the connection is closing.
  */
 export type HubErrorCode = keyof typeof STATUS;
 
@@ -103,14 +103,22 @@ export async function callLog<T>(call: () => T | Promise<T>): Promise<T> {
 /**
  * Why a log failed. Only `unavailable` is worth retrying.
  *
- * - `unavailable`: the storage can't be reached, read or written right now.
- * - `replay-evicted`: a replay reached Events that have been deleted.
- * - `corrupt`: the stored data is damaged.
+ * - `unavailable`: the disk, NATS or PostgreSQL has failed, or can't be used safely. Follow the
+ *   error's advice, and try again.
+ * - `replay-evicted`: a replay or a follower has reached Events that the log has deleted. Resume by
+ *   position, or expect a gap.
+ * - `corrupt`: the stored data is damaged. Files and JetStream skip it and tell `onError`. For
+ *   PostgreSQL, restore a backup.
  * - `locked`: the log can't be shared, and another process has it open.
- * - `newer-schema`: the storage was written by a newer version, or by another program.
- * - `older-schema`: the storage is in a format that's too old for this version.
- * - `oversize`: a file exceeds the limits and couldn't be split, so it's kept for longer.
- * - `closed`: the log or a follower has been closed.
+ * - `newer-schema`: the storage was written by a newer version, or by another program. Update the
+ *   package.
+ * - `older-schema`: the files or tables are from before the first release, and were left untouched.
+ *   Use a new folder or database, or delete PostgreSQL's old log and its Events with `DROP SCHEMA
+ *   aepkit CASCADE`.
+ * - `oversize`: a file exceeds the limits and couldn't be split, so it's kept for longer, and the
+ *   next start tries again. Only `onError` gets this.
+ * - `closed`: the log was closed, or a follower of a log in memory was closed before it had caught
+ *   up.
  */
 export type LogErrorCode =
   | 'unavailable'
