@@ -15,7 +15,7 @@ export const settings = {
   store: string({
     path: true,
     connectionString: true,
-    help: 'Where Events go: a folder, or a URL that several collectors can share, such as `postgres://aepkit@db.example/aepkit`. Plugins add schemes, such as `nats://`. The fallback is `events` in the data folder.',
+    help: 'Where Events go: a folder, or a URL that several collectors can share, such as `postgres://aepkit@db.example/aepkit`. Plugins add schemes, such as `nats://`. The fallback is `events` in the data folder. An empty variable, or a value that starts with `$`, is an error.',
   }),
   'store-password-file': string({
     path: true,

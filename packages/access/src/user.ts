@@ -20,6 +20,8 @@ export interface User {
    * The sessions that the scopes apply to, as up to 1,000 prefixes of up to 512 characters. `kim`
    * covers `kim` and `kim/chat-1`, but not `kimberly`, and an empty list covers nothing. Only
    * `'all'` includes Events without a session.
+   *
+   * Any other session is refused in the same way, whether or not it exists.
    */
   readonly sessions: 'all' | readonly (string | number)[];
   /**

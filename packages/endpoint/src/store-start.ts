@@ -9,6 +9,9 @@ import type { OpenStore } from './definition.js';
 /**
  * Returns how far back a store goes, in Unix seconds. An empty one starts now. Undefined if its
  * first Event is dated in the future, which only shows that the sender's clock is wrong.
+ *
+ * If that Event was sent late, as from an old log file, the store seems to go back further than it
+ * does. A log in memory starts no earlier than its process.
  */
 export async function findStoreStart(store: OpenStore): Promise<number | undefined> {
   const oldest = await (store.oldestTime?.() ?? readFirstTime(store.events));

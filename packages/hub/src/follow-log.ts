@@ -66,6 +66,10 @@ type Task = (signal: AbortSignal) => Promise<void>;
  * On Cloudflare Workers, which cancel whatever outlives a request, `handler` is simply called once
  * for each commit.
  *
+ * The backoff grows to 30 seconds, and `close` gives the handler five seconds to finish. A crash
+ * repeats about a second's worth of Events. Retention doesn't wait for a follower: `onError` gets
+ * `replay-evicted`, even while the handler is stuck, and the rest follows.
+ *
  * @throws TypeError if the log lacks a required member
  * @throws RangeError if `graceMs` is invalid
  * @example

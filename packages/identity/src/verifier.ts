@@ -35,6 +35,11 @@ export interface Verifier {
   /**
    * Returns the claims of a document that's signed by one of its operator's keys and hasn't
    * expired. `card` is a compact JWS, or the claims with detached `signatures`.
+   *
+   * A document can have up to 16,384 characters. In the detached form, as in an A2A AgentCard, each
+   * of the `signatures` has `protected`, and a `signature` over the canonical JSON of the other
+   * members.
+   *
    * @throws {@link IdentityError} `invalid-card`, `unknown-operator`, `bad-signature`,
    *   `card-expired`, `card-mismatch`
    */

@@ -55,6 +55,12 @@ interface Bookmark {
  * Opens a log on NATS, creating its streams if they're missing. Any number of processes can share
  * it. A replicated stream needs NATS 2.10.27 or later, and a single server 2.9.
  *
+ * An acknowledged batch is on most of the servers, and is stored whole or not at all. A replay by
+ * position reaches only what's in memory, which after a start is the window, and gets a gap marker
+ * beyond that. Past 100,000 sessions, the sender that has the most loses ownership of its idlest.
+ * Two processes that get the same Event without a session at once both store it. Commands travel
+ * through NATS without being stored there in full. A stream has offsets for 100 billion commits.
+ *
  * @throws `LogError` `unavailable` if NATS fails or is too old, or `newer-schema` if the stream
  * belongs to another program or a newer version.
  * @throws TypeError or RangeError if an option is invalid.

@@ -21,6 +21,8 @@ export function losesDigits(text: string): boolean {
 /**
  * Like `JSON.parse`, but an integer that would be rounded becomes a `bigint`. Write the result with
  * {@link stringifyExactJson}.
+ *
+ * This needs Node 22. On Node 20, it still rounds, and `stringifyExactJson` throws for a `bigint`.
  */
 export function parseExactJson(text: string): ExactJsonValue {
   return parse(text, (value, source) =>

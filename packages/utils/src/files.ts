@@ -158,8 +158,11 @@ interface ReplaceFileOptions {
  * Writes a file atomically, so a crash leaves either the old content or the new. File system errors
  * are passed on.
  *
- * It replaces a symlink instead of following it, unless you call {@link resolveLinks} first. The
- * README explains why this isn't left to a library.
+ * It replaces a symlink instead of following it, unless you call {@link resolveLinks} first.
+ *
+ * `write-file-atomic` 8 and `atomically` 2 won't do. They report success after a partial write, as
+ * under `ulimit -f 8`, follow a planted symlink, and have no final check before the rename, which
+ * `aep agents connect` needs to notice that an agent has changed its settings.
  */
 export async function replaceFile(
   path: string,

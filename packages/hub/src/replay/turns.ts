@@ -47,6 +47,9 @@ interface Line {
  *
  * A slow consumer looks fast until it has filled its socket's buffers. So within a line, every
  * other turn goes to the newest replay, which then needn't keep step with an earlier crowd.
+ *
+ * After a replay has lost its turn, a log that evicts out of order, such as one in memory, may
+ * report a gap that's older than the replay.
  */
 export class ReplayTurns {
   /** In the order in which they're served next. */

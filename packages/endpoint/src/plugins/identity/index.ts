@@ -7,6 +7,11 @@ import { readRegularTextFile } from '@aepkit/utils/files';
 /**
  * Verifies the identity document in each peer's `hello`, and serves the results at
  * `GET /identities` (AEP-0003 §8.3). It can also reserve agent names for verified peers.
+ *
+ * Every `hello` is admitted, whatever its document. That route needs the scope `observe`, and lists
+ * each peer's `agent`, `instance` and `result`: `verified` with its `claims`, `pending`, or an
+ * error code with its `detail`. Events for a reserved name get `unauthorized` unless their
+ * connection has an unexpired document for that agent.
  */
 export const identityPlugin = definePlugin({
   name: 'identity',

@@ -13,7 +13,17 @@ export const UPSTREAMS = defineService<() => ReadonlyMap<string, LinkState>>(
   '@aepkit/endpoint/upstreams',
 );
 
-/** Reads Events from the endpoints in the `upstream` setting. */
+/**
+ * Reads Events from the endpoints in the `upstream` setting.
+ *
+ * A link reconnects within 15 seconds, and saves its cursor in the store, behind the Events that it
+ * covers. A chain can have up to 1,000 endpoints. The filter and capture level are enforced here
+ * too, in case an upstream ignores them.
+ *
+ * Consumers get a gap if an upstream without a store restarts, and at most every 30 seconds while
+ * Events are being rejected. With a database, a replay by position doesn't mark such losses. A link
+ * that resumes by position only notices losses in the sessions of its last 100,000 Events.
+ */
 export const upstreamPlugin = definePlugin({
   name: 'upstream',
   settings,
