@@ -1,5 +1,5 @@
 # One collector that keeps its Events on a volume. An Ingress or a mesh has to handle TLS.
-# No real cluster has run this yet. See apps/collector/docs/reference.md#run-it-on-kubernetes
+# No real cluster has run this yet. See docs/kit/containers.md#run-it-on-kubernetes
 #
 # Change the image and AEP_PUBLIC_URL, and then run:
 #   kubectl create secret generic aep-collector --from-file=aep/tokens
@@ -34,7 +34,9 @@ spec:
     spec:
       securityContext:
         runAsNonRoot: true
+        # With defaultMode 0440, this lets the collector read its Secret, and nobody else.
         fsGroup: 1000
+        # Otherwise, each mount would open the collector's own files to that group.
         fsGroupChangePolicy: OnRootMismatch
         seccompProfile:
           type: RuntimeDefault
@@ -44,6 +46,7 @@ spec:
           image: registry.example/aep-collector:1
           env:
             # Every name that clients use. Write https even if a mesh adds the TLS.
+            # A name is admitted on any port. Other namespaces need https://aep-collector.NAMESPACE.svc.
             - name: AEP_PUBLIC_URL
               value: https://aep.example,https://aep-collector
             - name: AEP_TLS_PROXY

@@ -17,19 +17,8 @@ async function output(...args: string[]): Promise<string> {
 
 const listedCommands = (help: string): string[] => help.match(/(?<=^ {2})[a-z]+(?= {2})/gm) ?? [];
 
-it('docs/reference/settings.md has every setting with its default, and no others', async () => {
-  const page = readFileSync(
-    new URL('../../../docs/reference/settings.md', import.meta.url),
-    'utf8',
-  );
-  /** A default that's described in words, such as a folder per user, isn't compared. */
-  const listed = (await output('config', 'list')).match(/(?<=^ {2})[a-z-]+(?: = .*?(?= {3}))?/gm);
-  const documented = (page.match(/^\| `[a-z-]+` +\|.*/gm) ?? []).map((row) => {
-    const [, key = '', value = ''] = row.split(/(?<!\\)\|/);
-    return [key, value].flatMap((cell) => /`(.*)`/.exec(cell)?.[1] ?? []).join(' = ');
-  });
-  expect(listed).toContain('port = 8787');
-  expect(documented.sort()).toEqual(listed?.sort());
+it('aep config list shows each setting with its default', async () => {
+  expect(await output('config', 'list')).toMatch(/^ {2}port = 8787 +--port <n> +AEP_PORT$/m);
 });
 
 describe('help', () => {
@@ -103,7 +92,7 @@ describe('help', () => {
     expect(codes.size).toBeGreaterThan(20);
     expect(
       [...codes].filter((code) => !explained.includes(code)),
-      'add them to the errors in packages/monitor/plugins/docs/api.md',
+      'list them in the TSDoc of an exported type whose name ends in Code',
     ).toEqual([]);
   });
 

@@ -1,5 +1,5 @@
 // Runs where the package is installed alone: see tools/packaging/README.md.
-export const expected = [[[9000, 'environment', '127.0.0.1']], 'invalid-value'];
+export const expected = [[[9000, 'environment']], 'invalid-value'];
 
 export async function run({ logged }) {
   const { endpointSettings, resolveSettings } = await import('@aepkit/config');

@@ -2,5 +2,5 @@
 // this only shows that the client loads and connects.
 export const expected = 'unavailable';
 
-export const run = ({ programs: [{ openHub }] }) =>
-  openHub('postgres://aepkit@127.0.0.1:9/aepkit').catch(({ code }) => code);
+export const run = ({ programs: [{ openServer }] }) =>
+  openServer('postgres://aepkit@127.0.0.1:9/aepkit', 'a-token').catch(({ code }) => code);

@@ -9,7 +9,9 @@ import { projectFolder } from '../src/lab-paths.js';
 import { readWalkthrough } from '../src/walkthrough.js';
 import { follow } from './terminal.js';
 
-const PAGE = await readFile(new URL('../../../docs/kit/on-call.md', import.meta.url), 'utf8');
+const readGuide = (name: string) =>
+  readFile(new URL(`../../../docs/kit/${name}`, import.meta.url), 'utf8');
+const PAGE = await readGuide('on-call.md');
 
 /** curl resolves this name by itself, and Node with {@link RESOLVER}. */
 const HOST = 'aep.localhost';
@@ -70,4 +72,25 @@ it('the on-call page holds with a certificate for a host name, and a store that 
     'resolver.cjs': RESOLVER,
     'traffic.jsonl': traffic.map(({ json }) => `${json}\n`).join(''),
   });
+});
+
+it('the page on tokens creates, rotates and revokes them while a collector runs', async () => {
+  const start = `\`\`\`console
+$ export AEP_DATA=./aep AEP_PORT=8787 AEP_LOG_LEVEL=error
+$ aep collector &
+collector ready at …
+\`\`\`
+`;
+  // 403 means that the token is known, but may not read metrics.
+  const check = `\`\`\`console
+$ ask() { curl -so /dev/null -w '%{http_code}\\n' http://127.0.0.1:8787/metrics -H "Authorization: Bearer $1"; }
+$ until [ "$(ask $TOKEN)" = 200 ]; do sleep 0.2; done
+$ ask $OLD && ask $NEW
+401
+403
+$ kill $! && wait $!
+collector stopping
+\`\`\`
+`;
+  await followPage(start + (await readGuide('tokens.md')) + check);
 });

@@ -8,7 +8,7 @@ import { expect, it } from 'vitest';
 
 import { post, start } from '../support.js';
 
-const PAGE = new URL('../../../../docs/kit/on-call.md', import.meta.url);
+const QUERIES = new URL('../../../../docs/examples/on-call/failures.sql', import.meta.url);
 
 it("the on-call page's DuckDB queries count each Event once, and no heartbeat", async () => {
   const hasDuckDb = spawnSync('duckdb', ['-version']).status === 0;
@@ -26,7 +26,7 @@ it("the on-call page's DuckDB queries count each Event once, and no heartbeat", 
   // A crash can leave a line that's then resent, and a torn one.
   await writeFile(dir.file('events', 'crashed.jsonl'), `${failure.json}\n{"aep":"0.`);
 
-  const [, sql = ''] = /^```sql\n([^]*?)^```/m.exec(await readFile(PAGE, 'utf8')) ?? [];
+  const sql = await readFile(QUERIES, 'utf8');
   const args = ['-csv', '-noheader', '-c', `${sql} SELECT count(*) FROM events`];
   const { stdout } = await promisify(execFile)('duckdb', args, { cwd: dir.path });
   expect(stdout.trim().split(/\r?\n/)).toEqual([

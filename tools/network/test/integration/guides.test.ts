@@ -12,6 +12,9 @@ const ROOT = join(import.meta.dirname, '../../../..');
 const PORTS = /\b(?:422|622|900)\d\b/g;
 const PATIENT = { timeout: 120_000, interval: 500 };
 
+const emit = (session: string, path = '') =>
+  `aep emit --url http://127.0.0.1:9000${path} --type progress.status --session ${session}`;
+
 /** Prints the session of each message in the stream `export`. */
 const READ_EXPORT = `
   import { jetstreamManager } from '@nats-io/jetstream';
@@ -60,7 +63,7 @@ async function createReader() {
         .map(([, indent = '', , lines = '']) =>
           lines.replace(new RegExp(`^${indent}(?:npm .*)?`, 'gm'), ''),
         );
-    return { sh: code('sh'), js: code('js'), nginx: code('nginx'), text: code('text') };
+    return { sh: code('sh'), js: code('js'), nginx: code('nginx') };
   }
 
   function openTerminal() {
@@ -117,25 +120,33 @@ describe('a guide', () => {
   });
 
   it('splits the load into partitions, and reads all of them', async () => {
-    const { dir, read, openTerminal, startServers, startNginx } = await createReader();
-    const { sh, js, nginx, text } = await read('partitions.md');
+    const { dir, withPorts, read, openTerminal, startServers, startNginx } = await createReader();
+    const { sh, js } = await read('partitions.md');
     await startServers();
     const terminal = openTerminal();
     await terminal.type(sh[0]);
     await terminal.untilReady(2);
-    await startNginx(nginx[0]!);
-    await terminal.type(sh[1]);
+    const site = await readFile(join(ROOT, 'docs/examples/partitions.conf'), 'utf8');
+    await startNginx(await withPorts(site));
+    await terminal.type(await withPorts(emit('s1', '/red')));
+    await terminal.type(await withPorts(emit('s2', '/blue')));
     await writeFile(dir.file('overview.mjs'), js[0]!);
-    await terminal.type(sh[2]);
+    await terminal.type('node overview.mjs &');
 
-    const lines = (output: string) => output.match(/^(?:red|blue) .*/gm)?.sort();
-    await expect.poll(() => lines(terminal.stdout()), PATIENT).toEqual(lines(text[0]!));
+    const lines = () =>
+      terminal
+        .stdout()
+        .match(/^(?:red|blue) .*/gm)
+        ?.sort();
+    await expect
+      .poll(lines, PATIENT)
+      .toEqual(['blue s2 progress.status', 'red s1 progress.status']);
   });
 
   it('exports every Event, though the broker is down and the collector is killed', async () => {
     const { dir, withPorts, read, openTerminal } = await createReader();
     const { sh, js } = await read('export.md');
-    const [startBroker, startCollector] = sh[1]!.split('\n');
+    const [startBroker, startCollector] = sh[0]!.split('\n');
     await writeFile(dir.file('export.mjs'), js[0]!);
     await writeFile(dir.file('read.mjs'), await withPorts(READ_EXPORT));
     const exported = async () => {
@@ -152,9 +163,9 @@ describe('a guide', () => {
     };
 
     const terminal = openTerminal();
-    await terminal.type(sh[1]);
+    await terminal.type(sh[0]);
     await terminal.untilReady(1);
-    await terminal.type(sh[2]);
+    await terminal.type(await withPorts(emit('s1')));
     await expect.poll(exported, PATIENT).toEqual(['s1']);
 
     await terminal.type('kill -9 %1; wait %1 || true');

@@ -1,4 +1,4 @@
-// The promises of "What's guaranteed" (docs/kit/production.md) and spec/aepkit-cursor.md. They go
+// The promises of "What's guaranteed" (docs/reference/logs.md) and spec/aepkit-cursor.md. They go
 // both ways: what's stored must arrive, and a gap needs a reason. "Delivered or told" alone would
 // accept a server that reports a gap instead of replaying.
 import { compileFilter } from '@aepkit/attr-match';
