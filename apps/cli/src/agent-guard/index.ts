@@ -9,9 +9,11 @@ import { appendAudit } from '@aepkit/monitor-plugins/core/audit-log';
 import { ignoreErrors, ownString } from '@aepkit/utils';
 import type { CommandUnknownOpts } from '@commander-js/extra-typings';
 
-import { findAgent } from './agent.js';
+import { findAgent, type RefusalCode } from './agent.js';
 import { ALLOWLIST, type ArgumentKind, isListed, type Rule } from './allowlist.js';
 import { checkArgument, checkMonitorUrl } from './arguments.js';
+
+const CODE: RefusalCode = 'run-by-agent';
 
 /** Allowed flags whose value is checked like an argument. */
 const FLAG_KINDS: Readonly<Record<string, ArgumentKind | undefined>> = { url: 'url', keys: 'file' };
@@ -51,7 +53,7 @@ export async function rejectAgent(
   // Leave out the arguments, which are untrusted and may contain secrets.
   await audit(context, undefined, { outcome: 'rejected', by: agent.title, text: `aep ${name}` });
   throw new CliError(
-    `run-by-agent: only a person may ${problem}, and ${agent.title} has started this command (${agent.evidence}). ` +
+    `${CODE}: only a person may ${problem}, and ${agent.title} has started this command (${agent.evidence}). ` +
       `If you're the agent, ${ALTERNATIVES.get(name) ?? 'ask your user'}. If you're the user, open a terminal outside the agent`,
     EXIT.rejected,
   );

@@ -4,15 +4,24 @@ import { CodedError, errorMessage, ownString } from '@aepkit/utils';
 /**
  * Why a {@link HistoryError} was thrown.
  *
- * - `locked`: another writer has the file open.
- * - `newer-schema`, `older-schema`: this version can't use the file's schema.
- * - `not-a-history`: the file is empty or belongs to another program.
- * - `migration-failed`: an upgrade failed and was rolled back.
- * - `corrupt`: the file is damaged.
- * - `replaced`: the file was replaced or removed while open.
- * - `unavailable`: a failure that may be temporary, such as a full disk.
- * - `replay-evicted`: Events that a replay needs have been deleted.
- * - `closed`: the history has been closed.
+ * - `locked`: the history is already open for writing. Close it there, or use `readHistory`.
+ * - `newer-schema`: a newer version wrote the file, which is left unchanged. Update, or restore the
+ *   copy from before the upgrade.
+ * - `older-schema`: the file is too old to upgrade, and is left unchanged. Export its Events with
+ *   the version that wrote it.
+ * - `not-a-history`: the file is empty or belongs to another program, and is left unchanged. Choose
+ *   another path.
+ * - `migration-failed`: an upgrade failed and was rolled back, so the file is unchanged. Please
+ *   report it.
+ * - `corrupt`: the file is damaged, so `append` and `stats` reject from now on. Close it, and then
+ *   call `rescueHistory` or restore a backup.
+ * - `replaced`: the file was replaced or removed while open, so all changes and `stats` reject from
+ *   now on. Close it, and open it again.
+ * - `unavailable`: the disk is full, `maxBytes` is reached, or the file can't be written. Read the
+ *   message, and append the batch again.
+ * - `replay-evicted`: Events that a replay needs have been deleted. Resume from the last position
+ *   that you received.
+ * - `closed`: the history has been closed. Open it again.
  */
 export type HistoryErrorCode = LogErrorCode | 'not-a-history' | 'migration-failed' | 'replaced';
 

@@ -5,6 +5,7 @@ export {
   type FindAlternative,
   NOTIFY,
 } from './announcements.js';
+export type { ApiErrorCode } from './api/error-codes.js';
 export { FairQueue } from './api/fair-queue.js';
 export { API, API_CALLS, type ApiCall, apiPlugin } from './api/index.js';
 export { auditPlugin } from './audit/index.js';
