@@ -1,12 +1,10 @@
 import { cpSync, mkdirSync, writeFileSync } from 'node:fs';
-import { readFile } from 'node:fs/promises';
 import { fileURLToPath } from 'node:url';
 
 import { proveOwner } from '@aepkit/access/internal/owner-token';
 import { ownerTokenFile } from '@aepkit/history/storage/data-folder';
 import { type Monitor, startMonitor } from '@aepkit/monitor-plugins/monitor';
 import { buildWire, type TempDir, tempDir } from '@aepkit/testkit';
-import { formatMarkdown } from '@aepkit/testkit/markdown';
 import { stubHome } from '@aepkit/testkit/system';
 import { Validator } from '@seriousme/openapi-schema-validator';
 import { Ajv2020 } from 'ajv/dist/2020.js';
@@ -434,26 +432,4 @@ it('parameters are rejected if they are not what the description says', async ()
       ]);
     }
   }
-});
-
-// To write the table anew: npx vitest run test/openapi.test -u
-it('docs/api.md lists the routes of the description', async () => {
-  const code = (names: readonly string[]): string => names.map((name) => `\`${name}\``).join(', ');
-  const rows = [...operations].map(([name, { summary, parameters, security }]) => {
-    const query = parameters
-      .filter((parameter) => parameter.in === 'query')
-      .map((parameter) => parameter.name);
-    return `| \`${name}\` | ${summary} | ${code(query)} | ${code(security[0]?.token ?? [])} |\n`;
-  });
-  const file = fileURLToPath(
-    new URL('../../../../packages/monitor/plugins/docs/api.md', import.meta.url),
-  );
-  const table = /^\| Route +\|[^]*?\n(?=\n)/m;
-  const page = await readFile(file, 'utf8');
-  expect(page).toMatch(table);
-  const text = page.replace(
-    table,
-    () => `| Route | What it does | Parameters | Scope |\n|---|---|---|---|\n${rows.join('')}`,
-  );
-  await expect(await formatMarkdown(text)).toMatchFileSnapshot(file);
 });

@@ -8,9 +8,6 @@ import { expect, it } from 'vitest';
 import { describeLimits, findAbilities, type Subject } from '../src/index.js';
 import { agents, liveEvents, pastEvents, type RecordedAgent } from './recorded.js';
 
-const pageOf = (agent: string): string =>
-  readFileSync(new URL(`../../adapters/docs/${agent}.md`, import.meta.url), 'utf8');
-
 const COLUMNS: Readonly<Record<Subject, string>> = {
   turns: 'Turns',
   calls: 'Tool calls',
@@ -56,15 +53,6 @@ it.for(agents)(
   },
 );
 
-it.for(agents.filter(({ lines }) => lines[0]?.scenario !== undefined))(
-  'the page of $name has the limits that it declares',
-  ({ name, coverage }) => {
-    for (const limit of describeLimits(coverage)) {
-      expect(pageOf(name).replace(/\s+/g, ' ')).toContain(limit);
-    }
-  },
-);
-
 const annex = ['taxonomy', 'annex']
   .map((name) =>
     readFileSync(new URL(`../../../../spec/aep-0002-${name}.md`, import.meta.url), 'utf8'),
@@ -72,9 +60,10 @@ const annex = ['taxonomy', 'annex']
   .join('\n');
 
 it.for(agents.filter(({ name }) => new RegExp(`(?:token|A\\.\\d+ +\\|) \`${name}\``).test(annex)))(
-  'the page of $name lists its deviations from Annex A [T-187]',
-  ({ name }) => {
-    expect(pageOf(name)).toMatch(/^## Deviations from Annex A$/m);
+  'the deviations of $name from Annex A are documented [T-187]',
+  ({ hookSettings: { title } }) => {
+    const file = new URL('../../adapters/docs/deviations.md', import.meta.url);
+    expect(readFileSync(file, 'utf8').match(/(?<=^## ).*/gm)).toContain(title);
   },
 );
 
@@ -87,7 +76,7 @@ it('the compatibility page says what the adapters declare', async () => {
     'each agent': agents.map(section).join('\n'),
   };
   const file = fileURLToPath(
-    new URL('../../../../docs/reference/compatibility.md', import.meta.url),
+    new URL('../../../../docs/monitor/compatibility.md', import.meta.url),
   );
   let page = readFileSync(file, 'utf8');
   for (const [name, text] of Object.entries(parts)) {
@@ -158,17 +147,18 @@ function signals({ hookSettings: { title }, coverage }: RecordedAgent): string {
   return row([title, ...names.map((name) => coverage.signals?.[name] ?? '')]);
 }
 
-function section({ name, hookSettings, coverage }: RecordedAgent): string {
-  const { title, file, projectFile = file, folderVariable, emptyPlugin } = hookSettings;
-  const inProject =
-    hookSettings.isUserOnly === true ? '' : ` (with \`--project\`, \`${projectFile}\`)`;
-  const limits = { ...coverage.partly, ...coverage.missing };
+function section({ hookSettings, coverage }: RecordedAgent): string {
+  const { title, file, projectFile = file, folderVariable } = hookSettings;
+  const places = [
+    `\`~/${file}\``,
+    folderVariable === undefined ? '' : ` (or under \`${folderVariable}\`)`,
+    hookSettings.isUserOnly === true ? '' : `, or a project's \`${projectFile}\``,
+  ];
   return `### ${title}
 
-\`aep agents connect ${name}\` ${emptyPlugin === undefined ? 'adds hooks to' : 'writes the plugin'} \`~/${file}\`${inProject}.
-${folderVariable === undefined ? '' : `It respects \`${folderVariable}\`. `}The [adapter](../../packages/monitor/adapters/docs/${name}.md) is tested with recordings of version ${coverage.recordedVersion}.
+Tested with ${coverage.recordedVersion}. Uses ${places.join('')}.
 
-${SUBJECTS.filter((subject) => subject in limits)
-  .map((subject) => `- **${COLUMNS[subject]}:** ${limits[subject]}\n`)
+${describeLimits(coverage)
+  .map((limit) => `- ${limit}\n`)
   .join('')}`;
 }

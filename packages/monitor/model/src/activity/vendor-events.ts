@@ -1,5 +1,6 @@
 // The Event types that aepkit adds to AEP-0002 for things that its taxonomy can't express. Each is
-// sent as `x.{agent}.{name}`. Keep the table in docs/activity.md in sync.
+// sent as `x.{agent}.{name}`. Your own agent can send them too. Their strings follow the emitter's
+// ceiling, so emit those with only names and ids, such as `run.usage`, with `capture: 'metadata'`.
 import type { JsonObject } from '@aepkit/envelope';
 import type { PayloadOf, VendorPayloads } from '@aepkit/taxonomy';
 

@@ -1,5 +1,3 @@
-import { readFileSync } from 'node:fs';
-
 import { expect, it } from 'vitest';
 
 import { plainType, VENDOR_NAMES, vendorName, vendorType } from '../../src/activity/index.js';
@@ -20,11 +18,4 @@ it.each([
   'x.a.constructor',
 ])('%s is not one of our vendor types, and keeps its prefix', (type) => {
   expect([vendorName(type), plainType(type)]).toEqual([undefined, type]);
-});
-
-it('the README documents exactly the vendor types that exist', () => {
-  const readme = readFileSync(new URL('../../docs/activity.md', import.meta.url), 'utf8');
-  const section = readme.split('\n## ').find((each) => each.startsWith('Vendor Events')) ?? '';
-  const rows = Array.from(section.matchAll(/^\| `([\w.]+)`/gm), ([, name]) => name);
-  expect(rows).toEqual(VENDOR_NAMES);
 });
