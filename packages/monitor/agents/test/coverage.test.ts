@@ -75,9 +75,7 @@ it('the compatibility page says what the adapters declare', async () => {
     'foreign hooks': ADAPTERS.flatMap(foreignHooks).join('\n'),
     'each agent': agents.map(section).join('\n'),
   };
-  const file = fileURLToPath(
-    new URL('../../../../docs/monitor/compatibility.md', import.meta.url),
-  );
+  const file = fileURLToPath(new URL('../../../../docs/monitor/compatibility.md', import.meta.url));
   let page = readFileSync(file, 'utf8');
   for (const [name, text] of Object.entries(parts)) {
     const part = new RegExp(`(?<=<!-- generated: ${name} -->)[^]*?(?=<!-- end -->)`);

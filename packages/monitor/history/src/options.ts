@@ -19,6 +19,10 @@ export interface HistoryOptions {
    * With `FULL`, acknowledged Events survive a power failure, at the cost of an fsync per commit.
    * With `NORMAL`, they only survive a process crash.
    *
+   * The history can't tell that a power failure has cost commits, so only a consumer whose cursor
+   * had passed them gets a gap. After a failed flush, appends reject with `unavailable` until the
+   * write-ahead log has been written and flushed again.
+   *
    * @defaultValue `FULL`
    */
   readonly synchronous?: 'NORMAL' | 'FULL';

@@ -1,4 +1,6 @@
 // Runs where the package is installed alone: see tools/packaging/README.md.
+import { buildActivity } from '@aepkit/model/activity';
+
 const source = 'aep://h/agent/a';
 const failure = {
   aep: '0.1',
@@ -12,9 +14,6 @@ const failure = {
   data: { tool: { name: 'Bash' }, error: { type: 'exit' } },
 };
 
-export const expected = true;
+export const expected = 1;
 
-export function run({ programs: [{ report }], logged }) {
-  report(source, 's', [failure]);
-  return logged.some(([line]) => String(line).startsWith('Bash failed'));
-}
+export const run = () => buildActivity(source, 's', [failure]).calls;

@@ -61,7 +61,11 @@ const EXCEPTIONS = new Map([
 const LINE_TYPE =
   /^\{(?:"\w+":(?:null|true|false|"[^"\\]{0,500}"|[\d.]{1,20}),){0,20}"type":"([\w-]{1,50})"/;
 
-/** Claude Code writes one file per session and, in newer versions, one per subagent. */
+/**
+ * Claude Code writes one file per session and, in newer versions, one per subagent. Versions 1.0.60
+ * to 2.1.358 are known. An interrupted response records fewer tokens than it used, and a turn that
+ * ends with an unknown `stop_reason` has no outcome.
+ */
 export const transcript: TranscriptFormat = {
   // Some 1.0 releases used the second folder.
   folders: ['projects', '~/.config/claude/projects'],
@@ -100,6 +104,9 @@ class Reader implements TranscriptReader {
     // A missing time is NaN.
     if (!(time >= 0)) return undefined;
     this.version = ownString(line, 'version') ?? this.version;
+    // `/background` and "← for agents" continue under a new session id, and no hook says so. Only a
+    // live monitor links the two sessions. If it learns of the move mid-call, that turn lacks its
+    // prompt and answer until it's imported.
     if (type === 'continued-in') {
       this.move = this.#getOrCreateSession(id).readMove(line, time);
       return [];

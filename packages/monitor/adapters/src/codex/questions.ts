@@ -1,6 +1,8 @@
 // Codex has two question tools, and no dedicated hook for either. `request_user_input` blocks until
 // it's answered. With `request_user_input_async`, the agent keeps working, and each question stays
 // open until a prompt answers it or the turn ends.
+//
+// Codex doesn't report a question that the user has skipped.
 import { elementsOf } from '@aepkit/utils';
 
 import {

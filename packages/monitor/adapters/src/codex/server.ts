@@ -1,5 +1,9 @@
 // By default, Codex runs its turns in a shared server, and the terminal is just one client. Every
 // client that joins a thread receives its permission prompts, and the first answer wins.
+//
+// If the server fails or has an unknown format, the `PermissionRequest` hook counts again. That
+// hook alone doesn't mean that a person is asked, since it also precedes the automatic review.
+// Spooled and remote hook calls always open a request.
 import { elementsOf } from '@aepkit/utils';
 
 import {

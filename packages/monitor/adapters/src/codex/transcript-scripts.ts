@@ -1,5 +1,8 @@
 // Tracks code mode scripts. A script isn't a call itself, only a wrapper for calls. Most of those
 // get an item in the transcript, and this file accounts for the rest.
+//
+// Models after `gpt-5.5` use code mode. Only literal arguments are known, and a call in a loop or a
+// branch counts once. In 0.144 to 0.146, a computed command shows as a call of `exec`.
 import type { JsonValue } from '@aepkit/envelope';
 import { BoundedMap } from '@aepkit/utils';
 

@@ -29,7 +29,10 @@ const REWOUND_FILE = /_[\da-f-]{36}\.jsonl(?:\.zst)?$/;
 /** Relative to a transcript's own folder, `{year}/{month}/{day}`. */
 const SESSIONS_FOLDER = '../../..';
 
-/** Codex writes one file per session, and one per subagent. */
+/**
+ * Codex writes one file per session, and one per subagent. Versions 0.80.0 to 0.177.3 are known. A
+ * command that never ends has no item, so an import lacks it.
+ */
 export const transcript: TranscriptFormat = {
   folders: ['sessions', 'archived_sessions'],
   files: /^(?:\d{4}\/\d\d\/\d\d\/)?rollout-[^/]+\.jsonl(?:\.zst)?$/,

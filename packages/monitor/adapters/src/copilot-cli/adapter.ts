@@ -28,6 +28,7 @@ export const coverage: Coverage = {
   signals: { transcript: 'tokens, errors, Esc, answers in the terminal' },
 };
 
+/** The hooks need version 1.0.21 or later. */
 export const hookSettings: HookSettings = {
   title: 'Copilot CLI',
   resumeCommand: 'copilot --resume',

@@ -83,6 +83,7 @@ export const adapter: AdapterDefinition = defineAdapter({
   agent: AGENT,
   hooks: {
     SessionStart: (call) => startEvent(AGENT, call, 'source'),
+    // The agent fires this three to five times, but a session only ends once.
     SessionEnd: () => ({ type: 'session.ended', data: { reason: 'normal' } }),
     BeforeAgent: (call) => ({
       type: 'run.started',

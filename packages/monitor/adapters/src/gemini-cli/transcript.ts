@@ -70,7 +70,10 @@ const CALL_TOKENS = 8;
 /** Generated records use a digest as their id, while user and model records use a UUID. */
 const GENERATED_ID = /^[\da-f]{32}$/;
 
-/** Gemini CLI writes one file per session, and one per subagent. */
+/**
+ * Gemini CLI writes one file per session, and one per subagent. Versions 0.61.0 and 0.72.0 are
+ * known, and so are the `.json` files of 0.15.
+ */
 export const transcript: TranscriptFormat = {
   // Despite its name, `~/.gemini/tmp` is where the agent stores its sessions.
   folders: ['tmp'],

@@ -42,6 +42,9 @@ const SESSION_IN_PATH = /([^\\/]+)[\\/]agents[\\/]main[\\/]wire\.jsonl$/;
 /**
  * Kimi Code writes one folder per session. Subagent transcripts are skipped, because they don't say
  * which turn they belong to.
+ *
+ * The older `kimi-cli` kept its sessions in `~/.kimi`, which we don't read. Without a transcript,
+ * we trust the hooks, so a turn ends with its first subagent.
  */
 export const transcript: TranscriptFormat = {
   folders: ['sessions'],

@@ -14,7 +14,10 @@ import { reportTitle } from './results.js';
 import { createLineReaderV1, QUERIES_V1 } from './v1/transcript.js';
 import { createLineReaderV2, QUERIES_V2 } from './v2/transcript.js';
 
-/** OpenCode keeps all its sessions in one SQLite database. */
+/**
+ * OpenCode keeps all its sessions in one SQLite database. We don't read the JSON files of earlier
+ * versions.
+ */
 export const transcript: TranscriptFormat = createTranscript(AGENT, 'opencode');
 
 /**

@@ -6,6 +6,8 @@ import { reportMessage, reportUsage } from './messages.js';
 /**
  * pi doesn't tell extensions whether it will retry after an error. By default it does so within 8
  * seconds, so we fail the turn if there's been no retry for this long.
+ *
+ * A later retry appears as a new turn.
  */
 const RETRY_WAIT_MS = 10_000;
 /** 4xx responses aren't retried, except for timeouts and rate limits. */

@@ -18,8 +18,10 @@ import { findToolAction } from './tools.js';
 import { isTruncated } from './truncation.js';
 import { addToTotal } from './turns.js';
 
+/** An older background command gets no more output, and no status. */
 const MAX_COMMANDS = 10;
 const MAX_POLLS = 10;
+/** Polls with output, for one command. Beyond this, its output lacks the beginning. */
 const MAX_OUTPUT_EVENTS = 100;
 /** Codex waits at least this long for a command before it starts to poll. */
 const MIN_POLLED_MS = 250;

@@ -17,9 +17,12 @@ import { findToolAction } from './tools.js';
 import { addToTotal, findTurn } from './turns.js';
 import { addChanges } from './work.js';
 
-// These keep an activity's size bounded. docs/activity.md says what happens beyond each limit.
+// These keep an activity's size bounded.
+/** Beyond this, the oldest call counts as unfinished. */
 const MAX_OPEN_CALLS = 100;
+/** Inputs remembered for `usualMs`. An older one counts as new. */
 const MAX_RECENT_DURATIONS = 40;
+/** Calls that can still turn out to have failed. An older one stays completed. */
 const MAX_UNCLEAR_CALLS = 100;
 const MAX_UNCLEAR_ERRORS = 10;
 

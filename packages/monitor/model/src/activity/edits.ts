@@ -11,6 +11,7 @@ import type { Call, Edit } from './rows.js';
 
 // These keep an activity's size bounded.
 const MAX_OPEN_EDITS = 1000;
+/** Calls that can still get `tool.diffs`. An older one keeps the diffs of its input. */
 const MAX_AWAITED_DIFFS = 50;
 
 /** A transcript may still improve on diffs of these forms: see {@link correctEdits}. */

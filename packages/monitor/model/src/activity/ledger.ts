@@ -24,7 +24,7 @@ interface OpenCommand {
   ended?: CommandMoment & { readonly tests?: TestOutput | undefined; readonly git: GitOutput };
 }
 
-/** Every list is bounded. docs/activity.md gives the limits. */
+/** Every list is bounded, by a constant in the file that fills it. */
 export interface Ledger {
   commands: OpenCommand[];
   files: ChangedFile[];

@@ -12,10 +12,14 @@ import { isWithin } from './paths.js';
 import type { Call, Edit, Work } from './rows.js';
 
 const MAX_CACHED_FILES = 20_000;
+/** Files that `rm` removes beyond this stay among the changes. */
 const MAX_REMOVED_PATHS = 1000;
 /** A session with more edits is recounted only between turns. */
 const MAX_LIVE_EDITS = 2000;
-/** Database commits wait for the count, so crafted edits must not be able to stall it. */
+/**
+ * Database commits wait for the count, so crafted edits must not be able to stall it. Further files
+ * count as the sums of their edits.
+ */
 const MAX_EFFORT = 200_000_000;
 
 const TEMPORARY = /^(?:\/private)?\/(?:tmp|var\/(?:tmp|folders))\/|\/AppData\/Local\/Temp\//;

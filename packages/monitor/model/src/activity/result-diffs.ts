@@ -20,7 +20,11 @@ import {
 
 /** The limit on files per call, and on replacements per file. */
 export const MAX_PARTS = 1000;
-/** The field in a command's result that lists the files it changed. */
+/**
+ * The field in a command's result that lists the files it changed. Claude Code omits it if the
+ * command fails. It can include what another process changed meanwhile, and has only the names of
+ * files with large changes.
+ */
 export const SHELL_DIFF = 'bashEditDiff';
 
 type ResultDiff = Pick<FileDiff, 'form' | 'hunks' | 'linesBefore'>;

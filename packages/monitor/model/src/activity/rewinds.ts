@@ -2,6 +2,7 @@
 // because an import can deliver them after the rewind.
 import { numberAt, type SessionActivity, type Step } from './activity.js';
 
+/** The turns of an older rewind lose their mark. */
 const MAX_REWINDS = 50;
 
 /** Handles `x.*.session.rewound`. */

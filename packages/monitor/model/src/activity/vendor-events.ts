@@ -66,7 +66,10 @@ export interface VendorData extends VendorPayloads {
   'tool.status': { readonly tool: Tool; readonly status: string; readonly reason?: Text };
   /** A command has ended after its call. `task` is the id of the command, or of that call. */
   'tool.exited': { readonly task: string; readonly exit_code: number; readonly result?: Text };
-  /** What a call did to its files, where hooks only had its input. */
+  /**
+   * What a call did to its files, where hooks only had its input. An agent of your own can put the
+   * same `diffs` in the result of `tool.completed`, with `withDiffs`.
+   */
   'tool.diffs': { readonly tool: Tool; readonly diffs: readonly JsonObject[] };
 }
 

@@ -6,6 +6,7 @@ import type { CommandMoment } from './ledger.js';
 import { isScratch } from './net-changes.js';
 import type { Call, Edit, TestResult, Turn, Work } from './rows.js';
 
+/** Beyond this, the oldest changed file stops making a test result stale. */
 const MAX_FILES = 200;
 const MAX_TEST_RUNS = 30;
 

@@ -4,7 +4,13 @@ import { definePlugin } from '@aepkit/plugin';
 import { checkFolders, resolveFolders } from './folders.js';
 import { Follower, positionsOf } from './follower.js';
 
-/** Ingests Events from all JSONL logs under the `follow` folders (AEP-0003 §3.1). */
+/**
+ * Ingests Events from all JSONL logs under the `follow` folders (AEP-0003 §3.1). Links are
+ * followed, and each log is read once however many lead to it. When a link such as
+ * `releases/current` moves on, the old logs are read for another minute. Reading pauses while the
+ * history's disk is full. Invalid or oversized lines, and Events for another sender's session, are
+ * skipped and counted in `aep_follow_skipped_lines_total`.
+ */
 export const followPlugin = definePlugin({
   name: 'follow',
   settings: {

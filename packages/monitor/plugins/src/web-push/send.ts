@@ -38,6 +38,7 @@ export async function sendPush(
   );
 }
 
+/** `web-push` (MPL-2.0) encrypts and signs the message, as in RFC 8291 and RFC 8292. */
 async function createRequest({ subscription, vapid, origin }: PushTarget, message: Message) {
   const { generateRequestDetails } = await import('web-push');
   const { id, reason, title, text, url, session } = message;

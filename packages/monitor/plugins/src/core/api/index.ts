@@ -15,6 +15,28 @@ import { FairQueue } from './fair-queue.js';
 /**
  * Adds a route from its contract. The endpoint checks the scope, validates the input, hides content
  * that the caller may not see, and lists the route in `GET /api/openapi.json`.
+ *
+ * @example
+ * ```js
+ * import { defineRoute, METADATA } from '@aepkit/model/api/server';
+ * import { definePlugin } from '@aepkit/plugin';
+ * import { API } from '@aepkit/monitor-plugins/core';
+ * import { Type } from 'typebox';
+ *
+ * const WEATHER = defineRoute('GET /api/weather', {
+ *   summary: 'the weather in the office',
+ *   scope: 'observe',
+ *   response: Type.Object({ sky: METADATA }),
+ * });
+ *
+ * export default definePlugin({
+ *   name: 'weather',
+ *   needs: { api: API },
+ *   setup(_host, _values, { api }) {
+ *     api(WEATHER, () => ({ sky: 'clear' }));
+ *   },
+ * });
+ * ```
  */
 export const API = defineService<AddRoute>('@aepkit/monitor/api');
 

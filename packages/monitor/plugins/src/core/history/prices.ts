@@ -68,6 +68,11 @@ export type Prices = () => Promise<EstimateCost>;
  * Creates a lazy loader for the bundled price list. The first call takes about 0.1 seconds, and
  * nothing is fetched from the network.
  *
+ * The list comes from `@pydantic/genai-prices`, so new models need a newer version of it. Estimates
+ * use the prices of their time, including caching, service tiers and long requests (by average
+ * size). They leave out discounts, regional surcharges, taxes, gateway fees and tools that the
+ * provider bills.
+ *
  * @param entries the `prices` setting
  */
 export function createPrices(entries: readonly string[] = []): Prices {

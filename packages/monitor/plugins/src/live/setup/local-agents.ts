@@ -33,6 +33,11 @@ const LOCAL_AGENTS: Principal = Object.freeze({
 /**
  * Lets this user's programs send Events and make requests without a configured token, by writing
  * the key that `createLocalEmitter` from `@aepkit/emitter/local` reads.
+ *
+ * The key is written to `hook/agent-key` at each start. It can send Events and receive its own
+ * sessions' commands, but can't read or answer. Before a program connects, it requests
+ * `/agent-key/proof?nonce=…`, whose `proof` is the nonce's HMAC-SHA256 in hex, keyed with the
+ * token.
  */
 export const localAgentsPlugin = definePlugin({
   name: 'local-agents',

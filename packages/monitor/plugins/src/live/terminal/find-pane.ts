@@ -14,6 +14,9 @@ const FINDERS: readonly PaneFinder[] = [findTmuxPane, findZellijPane, findKittyW
  *
  * Variables such as `TMUX_PANE` aren't reliable: background services and editors inherit them, and
  * keep them after another program has taken over the pane.
+ *
+ * On Linux, an agent in another PID namespace has no pane.
+ *
  * @param agentProcess from `findAgentProcess` in `@aepkit/agents/process`
  */
 export function findPane(agentProcess: string): Promise<Pane | undefined> {

@@ -28,7 +28,28 @@ export type FindTerminal = (
   options?: { readonly isForTurn: boolean },
 ) => Promise<SessionPane | undefined>;
 
-/** Finds a session's pane in tmux, Zellij or kitty. */
+/**
+ * Finds a session's pane in tmux, Zellij or kitty. An agent can switch sessions in one terminal, so
+ * before you type, check that `pane.readState(await pane.read())` isn't undefined.
+ *
+ * @example
+ * ```js
+ * import { definePlugin, json } from '@aepkit/plugin';
+ * import { FIND_TERMINAL } from '@aepkit/monitor-plugins/live';
+ *
+ * export default definePlugin({
+ *   name: 'screen',
+ *   needs: { findTerminal: FIND_TERMINAL },
+ *   setup(host, _values, { findTerminal }) {
+ *     host.route('/screen/:session', ['GET'], 'owner', async (c) => {
+ *       const session = c.req.param('session') ?? '';
+ *       const pane = await findTerminal({ agent: 'claude-code', session });
+ *       return json({ screen: (await pane?.read())?.lines });
+ *     });
+ *   },
+ * });
+ * ```
+ */
 export const FIND_TERMINAL = defineService<FindTerminal>('@aepkit/monitor/terminal');
 
 /**
