@@ -70,7 +70,7 @@ describe('help', () => {
   it.each([
     ['Your turn', 'waiting for your next prompt'],
     ['subagents', 'started by another agent'],
-    ['AEP_PORT', 'Set port in'],
+    ['AEP_PORT', '--port <n>'],
     ['host-not-allowed', '`Host` header'],
     ['agents connect', 'Usage: aep agents connect'],
     ['words', 'capture-level'],

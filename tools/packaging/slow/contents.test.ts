@@ -54,7 +54,7 @@ describe.each(inject('packages'))('$name as a tarball', (each) => {
 
   it('tarball contains only code, declarations, sources and documentation', () => {
     const files = listFiles(folder);
-    expect(files).toContain('README.md');
+    if (each.manifest.private !== true) expect(files).toContain('README.md');
     const foreign = files.filter(
       (path) =>
         !/^(dist|src|bin|docs|corpus|wasm)\//.test(path) &&
@@ -145,6 +145,9 @@ describe.each(inject('packages'))('$name as a tarball', (each) => {
     );
     expect(newer.map(({ name }) => name)).toEqual([]);
   });
+
+  // The monitor's packages share one README.
+  if (each.manifest.private === true) return;
 
   if (each.short === 'utils') {
     it('README says that the package is internal', () => {

@@ -5,7 +5,7 @@ import { expect, inject, it } from 'vitest';
 
 import { findPrograms } from '../src/readme.js';
 import { readWalkthrough } from '../src/walkthrough.js';
-import { type Published, readGuides, readReadme, ROOT } from '../src/workspace.js';
+import { type Published, readReadme, ROOT } from '../src/workspace.js';
 
 const EXAMPLE =
   /(?<=^ *```(?:[cm]?[jt]sx?|javascript|typescript|html|py|python)\b.*\n)[^]*?(?=^ *```$)/gm;
@@ -19,17 +19,14 @@ const RUN_ELSEWHERE = {
   'docs/kit/write-a-binding.md': 6,
   'docs/kit/write-a-log.md': 2,
   'docs/reference/compatibility.md': 2,
-  'packages/monitor/plugins/docs/core.md': 1,
-  'packages/monitor/plugins/docs/live.md': 2,
   'packages/plugin/README.md': 4,
   // docs/examples/support-chat
   'docs/kit/manager-approval.md': 1,
   'docs/kit/support-chat.md': 3,
   // packages/ai-sdk: chat
   'packages/ai-sdk/README.md': 4,
-  // packages/monitor: adapters and agents
+  // packages/monitor: adapters
   'docs/contributing/adapters.md': 1,
-  'packages/monitor/agents/README.md': 3,
   // packages/server: frameworks, recipes-browser, next and components. Here: recipes and runtimes
   'docs/kit/nextjs.md': 1,
   'docs/kit/recipes.md': 3,
@@ -63,7 +60,7 @@ function runByReadmes(each: Published): string[] {
 function runByAlone(each: Published): string[] {
   const path = join(each.folder, 'test/alone.mjs');
   const words = existsSync(path) ? readFileSync(path, 'utf8').split(/\W+/) : [];
-  return findPrograms(readGuides(each)).filter((program) =>
+  return findPrograms(readReadme(each)).filter((program) =>
     (program.match(EXPORTED_NAME) ?? []).every((name) => words.includes(name)),
   );
 }

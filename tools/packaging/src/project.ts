@@ -9,14 +9,7 @@ import { HONO_OF_PROGRAMS } from './hono.js';
 import { projectFolder, tarballPath } from './lab-paths.js';
 import { findPrograms } from './readme.js';
 import { readOpening, readWalkthrough } from './walkthrough.js';
-import {
-  type Published,
-  readGuides,
-  readManifest,
-  readReadme,
-  ROOT,
-  specifier,
-} from './workspace.js';
+import { type Published, readManifest, readReadme, ROOT, specifier } from './workspace.js';
 
 const DRIVERS = join(import.meta.dirname, '../drivers');
 
@@ -84,7 +77,7 @@ function copyDrivers(each: Published, folder: string): void {
 /** Writes each program as TypeScript and as JavaScript. Returns the specifiers of the latter. */
 async function writeReadmePrograms(each: Published, folder: string): Promise<string[]> {
   const specifiers: string[] = [];
-  for (const [index, program] of findPrograms(readGuides(each)).entries()) {
+  for (const [index, program] of findPrograms(readReadme(each)).entries()) {
     const name = `readme-${index + 1}`;
     const { code } = await transform(program, {
       loader: 'ts',

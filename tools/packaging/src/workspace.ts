@@ -1,5 +1,5 @@
-import { existsSync, globSync, readFileSync } from 'node:fs';
-import { basename, join } from 'node:path';
+import { existsSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 
 import { getPackages } from '@manypkg/get-packages';
@@ -10,6 +10,7 @@ type Strings = Readonly<Record<string, string>>;
 export interface Manifest {
   readonly name: string;
   readonly version: string;
+  readonly private?: boolean;
   readonly files?: readonly string[];
   readonly license?: string;
   readonly packageManager?: string;
@@ -58,15 +59,6 @@ export function readManifest(folder: string): Manifest {
 export function readReadme({ folder }: Published): string {
   const path = join(folder, 'README.md');
   return existsSync(path) ? readFileSync(path, 'utf8') : '';
-}
-
-/** Returns the README, followed by the pages that describe folders of `src`. */
-export function readGuides(each: Published): string {
-  const pages = globSync('docs/*.md', { cwd: each.folder })
-    .filter((page) => existsSync(join(each.folder, 'src', basename(page, '.md'))))
-    .toSorted()
-    .map((page) => readFileSync(join(each.folder, page), 'utf8'));
-  return [readReadme(each), ...pages].join('\n');
 }
 
 /** The module that says which package may import what. It has no declarations. */

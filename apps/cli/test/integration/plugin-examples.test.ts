@@ -11,8 +11,9 @@ import { aepIn, DATA, startMonitor } from '../support.js';
 const ROOT = join(import.meta.dirname, '../../../..');
 const PAGES = [
   'packages/plugin/README.md',
-  'packages/monitor/plugins/docs/core.md',
-  'packages/monitor/plugins/docs/live.md',
+  'packages/monitor/plugins/src/core/api/index.ts',
+  'packages/monitor/plugins/src/live/steering/index.ts',
+  'packages/monitor/plugins/src/live/terminal/index.ts',
 ];
 const LINKS = {
   '@aepkit': 'apps/cli',
@@ -29,7 +30,8 @@ for (const [name, dependent] of Object.entries(LINKS)) {
 
 const files: string[] = [];
 for (const page of PAGES) {
-  const text = await readFile(join(ROOT, page), 'utf8');
+  // An example in TSDoc loses the comment's margin.
+  const text = (await readFile(join(ROOT, page), 'utf8')).replace(/^ \*(?: |$)/gm, '');
   for (const [code] of text.matchAll(/(?<=^```[jt]s\n)[^]*?(?=^```$)/gm)) {
     if (!code.includes('definePlugin')) continue;
     const file = home.file(`plugin-${files.length}.mjs`);
