@@ -1,4 +1,4 @@
-// Collects the help of every command from the built `aep`.
+// Collects the help of every command and setting from the built `aep`.
 import { execFile } from 'node:child_process';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
@@ -23,6 +23,11 @@ async function describeCommand(words) {
     .map((name) => describeCommand([...words, name]));
   const own = `${heading} aep ${words.join(' ')}\n\n\`\`\`text\n${help}\`\`\`\n`;
   return [own, ...(await Promise.all(sections))].join('\n');
+}
+
+/** Returns a Markdown section with every setting. */
+export async function describeSettings() {
+  return `\n## All settings\n\n\`\`\`text\n${await aep('config', 'list')}\`\`\`\n`;
 }
 
 /** Returns a Markdown section for each command and subcommand. */

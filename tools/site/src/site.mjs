@@ -9,7 +9,7 @@ import { consoleFolder } from '@aepkit/console';
 import { ROUTES } from '@aepkit/model/api';
 import { describeApi } from '@aepkit/model/api/server';
 
-import { describeCommands } from './commands.mjs';
+import { describeCommands, describeSettings } from './commands.mjs';
 import { describeHttpApi } from './http-api.mjs';
 import { findBrokenLinks } from './links.mjs';
 import {
@@ -74,7 +74,9 @@ async function writePages(repository) {
   for (const file of sources) {
     const text = readSource(file).replace(/<!-- .* every command here\. -->[^]*/, () => commands);
     const downloads = /<!-- .* every file here\. -->/.test(text) ? describeSchemaFiles() : '';
-    write(join(PAGES, toRoute(file)), toPage(file, text, { sources, repository }) + downloads);
+    const settings = /<!-- .* every setting here\. -->/.test(text) ? await describeSettings() : '';
+    const page = toPage(file, text, { sources, repository });
+    write(join(PAGES, toRoute(file)), page + downloads + settings);
   }
   const [example] = /^```js\n\/\/ On your server[^]*?^```$/m.exec(
     readSource('docs/kit/support-chat.md'),
