@@ -54,6 +54,8 @@ const budgets = new Map<number, FairBudget>();
  * which senders retry, so expect the same `source` and `id` again. Returning an error, or a
  * `Response` that isn't OK, counts as a failure too.
  *
+ * The response keeps your middleware's CORS headers and cookies.
+ *
  * A 400 always has `invalid-event` as its `error`, and your own code as its `code`.
  *
  * If a body parser has already read the body, the sender gets a 500 with `body-consumed`, and the

@@ -32,6 +32,9 @@ const OPTIONS: OptionNames<StreamOptions> = { applies: true, onError: true, hear
  * or 421 always gets the code `unauthorized` (AEP-0003 §6.5). Any other error becomes a 503. An
  * error after that ends the stream with `: unavailable`.
  *
+ * `source` is paused while 64 KiB are unsent, and a consumer that reads nothing for 30 seconds is
+ * disconnected. The response keeps your middleware's CORS headers and cookies.
+ *
  * @throws TypeError if `request` isn't a web-standard `Request`, Hono's context or Fastify's
  * request, or `source` isn't a function
  * @throws RangeError if an option is invalid

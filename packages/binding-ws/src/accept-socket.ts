@@ -104,8 +104,9 @@ const OPTIONS: OptionNames<AcceptOptions> = {
  * Your socket has to limit a message's size, as `ws` does with `maxPayload`. One from
  * `Deno.upgradeWebSocket` can't, so a single peer could exhaust your memory.
  *
- * Reading pauses while 4 MiB of Events are waiting, or 1 MiB of responses is unsent. If a peer
- * sends and then closes, you still get its queued Events for `closeGraceMs`.
+ * Reading pauses while 4 MiB of Events are waiting, or 1 MiB of responses is unsent. A socket that
+ * can't be paused is closed after another 16 MiB. If a peer sends and then closes, you still get
+ * its queued Events for `closeGraceMs`.
  *
  * @throws TypeError if `socket` isn't a WebSocket
  * @throws RangeError or TypeError if an option is invalid

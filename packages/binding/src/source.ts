@@ -57,6 +57,7 @@ export interface SourceQuery {
 /**
  * A string is an Event's JSON. Strings and plain Events are validated before they're sent.
  * `withheld`, which a reader may yield, is about your own token, and isn't passed on.
+ * Filter out a reader's other items, such as `invalid` and `gap`, which would end the stream.
  */
 export type SourceItem = string | AepEvent | WireEvent | StreamItem | WithheldItem;
 

@@ -114,6 +114,7 @@ export class QuicStream implements AsyncIterable<Uint8Array> {
 
   /**
    * Writes the last bytes. Resolves when the peer's QUIC stack has acknowledged the whole stream.
+   * Its program can still read those bytes after the connection closes.
    */
   async end(bytes: Uint8Array = new Uint8Array()): Promise<void> {
     await this.#writeAll(bytes, true);

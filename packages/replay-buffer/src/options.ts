@@ -46,7 +46,7 @@ export interface ReplayBufferOptions {
   readonly chunk?: number | undefined;
   /**
    * How many fully evicted sessions to remember the last position of. With 0, an evicted session is
-   * treated as unknown: see `after` in {@link Replayed}.
+   * treated as unknown: see `after` in {@link Replayed}. They take at most an eighth of `maxBytes`.
    *
    * @defaultValue 10_000
    */

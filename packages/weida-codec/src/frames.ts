@@ -72,7 +72,10 @@ export interface DataFrame {
    * ordinary characters here.
    */
   readonly topic?: string | undefined;
-  /** Sequence number, if the connection negotiated per-producer ordering. */
+  /**
+   * Sequence number, if the connection negotiated per-producer ordering. Both sides offer that with
+   * `hello({ offered: { ordering: 1 } })`.
+   */
   readonly sequence?: Uint | undefined;
   /**
    * Hash that identifies the original sender, exactly 32 bytes. Only set if the peer forwards the

@@ -47,7 +47,7 @@ const LIMITS = {
   keepAliveMs: 10_000,
   /**
    * Time without any traffic. A stalled payload then fails with `timeout`, and a client closes an
-   * unused path's connection. Over QUIC, it's also how long a dead peer goes unnoticed, unless that
+   * unused path's connection. Over QUIC, it's also how long a dead peer goes unnoticed, unless it
    * restarts with the same key and address.
    * @defaultValue 30_000
    */

@@ -22,6 +22,9 @@ export interface ReadOptions {
 /**
  * An incoming message. Its payload can be read once, either whole or in chunks with `for await`.
  * Reading throws a {@link WeidaError} if the sender aborts or dies midway.
+ *
+ * The exception is a peer that doesn't split its streams into chunks on a Unix socket (weida §2.1).
+ * Its truncated payload looks complete unless it announced a length, which streamed ones don't.
  */
 export class Message implements AsyncIterable<Uint8Array> {
   /** All header fields, such as `contentType`. The sender sets them, so don't trust them. */
