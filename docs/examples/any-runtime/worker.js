@@ -1,4 +1,4 @@
-// For Cloudflare, with a Durable Object for each user.
+// For Cloudflare, with a Durable Object for each user. Wrangler needs Node.js 22.19 or later.
 import { DurableObject } from 'cloudflare:workers';
 
 import { createApp, login } from './app.js';

@@ -1,4 +1,5 @@
 // A LangGraph agent that streams its answer, and asks before a refund.
+// LangGraph's packages need Node.js 22 or later.
 import { EmitterError } from '@aepkit/emitter';
 import { createLocalEmitter } from '@aepkit/emitter/local';
 import { tool } from '@langchain/core/tools';

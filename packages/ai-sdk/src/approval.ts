@@ -47,14 +47,15 @@ export interface ApprovalOptions<
    * for those tools.
    *
    * An Allow is for one call, and another with the same id needs its own. Parallel calls are asked
-   * about one at a time, and none runs until all are decided. Without a WebSocket, they're denied
-   * at once, and without a monitor, after 10 seconds.
+   * about one at a time, and none runs until all are decided. A call that needs approval is denied
+   * at once if the endpoint has no WebSocket, and after 10 seconds if it's down.
    *
    * Only the SDK's `tools` are known. If one calls another, it has to use that very object,
    * unfrozen, and pass on the options that it got. Other calls by your own code aren't asked about.
    *
    * In code mode, route calls with `experimental_toolCallers`, and each is judged like a direct
-   * one. Raise the sandbox's `timeoutMs`, which withdraws a question after 30 seconds.
+   * one. Raise the sandbox's `timeoutMs`, which withdraws a question after 30 seconds. The model's
+   * code only learns that a denied call has failed.
    *
    * @defaultValue false
    */

@@ -222,8 +222,10 @@ export interface Session {
   /**
    * Queues an Event and returns its id. Transport errors are never thrown.
    *
-   * `data` is converted as `JSON.stringify` would convert it. Cycles, bigints, throwing getters and
-   * oversized content are replaced or truncated, and reported to `onIssue`.
+   * `data` is converted as `JSON.stringify` would convert it. A cycle becomes `'[Circular]'`, a
+   * bigint a string of its digits, and a getter that throws `'[Unreadable]'`. Oversized content is
+   * truncated, or else left out. Each of these is reported to `onIssue`. Half of a surrogate pair
+   * becomes U+FFFD.
    *
    * `session.ended` closes open requests first, as `end` does.
    *

@@ -122,7 +122,8 @@ export interface Run {
    *
    * The first piece is sent at once, and a blank message is dropped. Both Events have the message's
    * id as `subject`, and their text in `data.text`. If calls can start while the model is still
-   * writing, pass `{ end: false }`, or a secret could be split where redaction won't find it.
+   * writing, pass `{ end: true }` with the last piece and `{ end: false }` with the others, or a
+   * secret could be split where redaction won't find it.
    *
    * @example
    * ```ts
@@ -181,8 +182,8 @@ export interface Run {
    *
    * It relies on `AsyncLocalStorage`. In a browser, pass `signal` on yourself.
    *
-   * Also pass it to work that may start after the turn has ended. If several turns share a job
-   * queue, wrap each job in `AsyncResource.bind`, or it may be stopped with the wrong turn.
+   * Also pass `signal` to work that may start after the turn has ended. If several turns share a
+   * job queue, wrap each job in `AsyncResource.bind`, or it may be stopped with the wrong turn.
    */
   enter<Result>(work: () => Result, options?: EnterOptions): Promise<Awaited<Result>>;
   /**

@@ -27,14 +27,15 @@ export interface OnEventOptions {
    * remaining calls, and logs an error if a restart would lose any.
    *
    * Up to 500 calls run at a time, of which 250 can be retries. Beyond 16 MB of waiting Events, or
-   * 10,000 sessions that have some, later Events wait in the log. Failing and stalled sessions then
-   * reread theirs, but one that's merely slow sets the pace for all. With a log in memory, so does
-   * a stalled one, and an Event that the log has no room for can overtake those yet to be reread.
-   * If the names of the sessions that are behind exceed 8 KB, a restart repeats calls for others
-   * too.
+   * 10,000 sessions that have some, later Events wait in the log. A session that's failing, or is
+   * stalled (it handles nothing for a second), then gives up its memory and rereads its Events
+   * later. One that's merely slow sets the pace for all. With a log in memory, so does a stalled
+   * one, and an Event that the log has no room for can overtake those yet to be reread. If the
+   * names of the sessions that are behind exceed 8 KB, a restart repeats calls for others too.
    *
-   * Retention doesn't wait: if the log drops an unhandled Event, `logger` gets `replay-evicted`.
-   * Events without a session count as one session, and wait only in memory.
+   * Retention doesn't wait: if the log drops an unhandled Event, `logger` gets `replay-evicted`. An
+   * Event that's waiting in memory is still handled. Events without a session count as one session,
+   * and wait only in memory.
    */
   readonly onEvent?: ((event: AepEvent) => unknown) | undefined;
   /**

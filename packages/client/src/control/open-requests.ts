@@ -31,7 +31,8 @@ const MAX_REQUESTS = 10_000;
  * it as its subject, as in `@aepkit/model/activity`. Only a request's own session and source can
  * close it, so that other senders can't hide it.
  *
- * It remembers 10,000 requests. Don't answer one that {@link OpenRequests.isDisputed}.
+ * It remembers 10,000 requests. Don't answer one if {@link OpenRequests.isDisputed} returns true
+ * for it.
  */
 export class OpenRequests {
   readonly #open = new BoundedMap<WireEvent>(MAX_REQUESTS);

@@ -30,8 +30,8 @@ export interface SocketSubscribeOptions extends SubscribeOptions {
    * seconds (AEP-0003 §4.1).
    *
    * An agent that only posts is never in the roster, so it counts as gone. If the endpoint has no
-   * roster, none does. With a filter on other attributes, or without `from: 'all'`, the client
-   * opens a second subscription.
+   * roster, no agent ever counts as gone. With a filter on other attributes, or without
+   * `from: 'all'`, the client opens a second subscription.
    *
    * Keep reading the subscription, which stalls once its buffer is full. The lists don't change
    * while you're offline, and a request stays until an Event ends it, even past its `expires_at`.
