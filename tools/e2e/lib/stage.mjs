@@ -228,7 +228,10 @@ export function createStage({ agent, scenario, path, isTraced, isKnownToFail }) 
 
     // The page and the notifications.
 
-    /** Opens the page at the address that `aep access pair` prints. Returns a Playwright page. */
+    /**
+     * Opens the page at the address that `aep access pair` prints. Returns a Playwright page. It
+     * needs a session, which Codex only reports with its first prompt.
+     */
     async openPage(options) {
       // Without a session, the page could go to the first run and stay there.
       const hasSession = async () => (await aep.sessions()).length > 0;
