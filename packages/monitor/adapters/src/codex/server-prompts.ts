@@ -11,7 +11,10 @@ import {
 } from '../kit/index.js';
 import { type FileChange, formatPatch } from './patches.js';
 
-/** Begins the message that tells the model why a call was denied. */
+/**
+ * Begins the message that tells the model why a call was denied. It's a separate message, because
+ * the server's answer has no place for a reason.
+ */
 export const DENIAL_PREFIX = 'Denied in aepkit: ';
 
 /** Larger prompts are left to their hook call, which is parsed in a worker thread. */

@@ -2,7 +2,8 @@
 // get an item in the transcript, and this file accounts for the rest.
 //
 // Models after `gpt-5.5` use code mode. Only literal arguments are known, and a call in a loop or a
-// branch counts once. In 0.144 to 0.146, a computed command shows as a call of `exec`.
+// branch counts once. In 0.144 to 0.146, a computed command shows as a call of `exec`, and a
+// failed command shows only in an import without hooks, if the script printed its whole result.
 import type { JsonValue } from '@aepkit/envelope';
 import { BoundedMap } from '@aepkit/utils';
 

@@ -45,7 +45,10 @@ export class TokenCounter {
     this.#reportedUsage = new TokenSums();
   }
 
-  /** Reads `modelMetrics` from `session.shutdown`, and reports whatever responses didn't cover. */
+  /**
+   * Reads `modelMetrics` from `session.shutdown`, and reports whatever responses didn't cover.
+   * Versions without `session.usage_record` state their input tokens only here.
+   */
   readTotals(id: string, metrics: unknown): void {
     if (this.#hasRecords) return;
     const [byModel = {}] = objects([metrics]);

@@ -408,6 +408,7 @@ function toThought(thought: JsonValue): string {
 /**
  * Guesses whether a message came with an unrecorded call. Calls are only written once they end, so
  * if the agent is killed, the only trace is more output tokens than the text explains.
+ * This can miss a short call after a long message, or after one that isn't in English.
  */
 function announcesCall(text: string, outputTokens: number): boolean {
   // Every token is at least one byte, so the text alone can't account for this many.
