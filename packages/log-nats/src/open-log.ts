@@ -61,6 +61,9 @@ interface Bookmark {
  * Two processes that get the same Event without a session at once both store it. Commands travel
  * through NATS without being stored there in full. A stream has offsets for 100 billion commits.
  *
+ * Each replay holds the whole commit that it has reached in memory. Sessions can't be erased, since
+ * one message holds a whole commit, and messages can't be changed.
+ *
  * @throws `LogError` `unavailable` if NATS fails or is too old, or `newer-schema` if the stream
  * belongs to another program or a newer version.
  * @throws TypeError or RangeError if an option is invalid.

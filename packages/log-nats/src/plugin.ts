@@ -32,7 +32,7 @@ const settings = {
     default: 0,
     min: 0,
     unit: 'MB',
-    help: 'Size limit for the stream on each server, or 0 for none. The oldest Events are deleted first. It must be at least four times `max-body-bytes`, which is 68 by default.',
+    help: 'Size limit for the stream on each server, or 0 for none. The oldest Events are deleted first. It must be at least four times `max-body-bytes`, so 68 MB or more by default.',
   }),
   'nats-window-mb': integer({
     default: 64,

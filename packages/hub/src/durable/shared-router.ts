@@ -130,7 +130,10 @@ export class SharedRouter implements Commands {
     return await this.#forward(decision.replica, command, from, owner);
   }
 
-  /** Lists the local connections that can have claims, so that you can publish them all again. */
+  /**
+   * Lists the local connections that can have claims, so that you can publish them all again for a
+   * process that starts late or reconnects. One connection's claims can take a few megabytes.
+   */
   connections(): string[] {
     return [...this.#local].filter(([, { role }]) => role !== 'consumer').map(([id]) => id);
   }
