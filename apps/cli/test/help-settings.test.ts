@@ -5,7 +5,7 @@ import { expect, it } from 'vitest';
 import { aepIn } from './support.js';
 
 const aep = aepIn(homedir());
-const NAMED_FILE = 'reads only the settings file that --config names';
+const NAMED_FILE = 'reads only the file that --config or AEP_CONFIG names';
 
 async function explain(word: string): Promise<string> {
   return (await aep.call(['help', word])).stdout;

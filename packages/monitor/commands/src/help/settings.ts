@@ -30,7 +30,9 @@ export async function explainSettings(context: MonitorContext) {
 function describeFiles(names: readonly ServerName[], monitorFile: string): string[] {
   const others = names.filter((name) => name !== 'monitor').join(' or ');
   return [
-    ...(others === '' ? [] : [`  A ${others} reads only the settings file that --config names.`]),
+    ...(others === ''
+      ? []
+      : [`  A ${others} reads only the file that --config or AEP_CONFIG names.`]),
     ...(names.includes('monitor') ? [`  The monitor's settings file is ${monitorFile}`] : []),
   ];
 }
