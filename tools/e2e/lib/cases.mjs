@@ -1,7 +1,7 @@
 // A case is one scenario with one agent. Its name is `agent/scenario`.
 //
-// A scenario has a `name`, the `agents` that it runs on, a sentence that says what it `expects`, and
-// `run(t)`. These members are optional:
+// A scenario has a `name`, the `agents` that it runs on, a sentence that says what it `expects`,
+// and `run(t)`. These members are optional:
 // - `prepare(t)` runs before the agent starts.
 // - `settings` go into the monitor's settings file. It can be a function of `t`.
 // - `otherAgent` is a second agent, which is installed and connected too.
