@@ -62,7 +62,7 @@ export const TOKEN_FLAG = [
 ] as const;
 export const DATA_FLAG = [
   '--data <folder>',
-  'Data folder (default: the one your server uses)',
+  "Data folder (default: AEP_DATA, or the monitor's)",
 ] as const;
 export const SINCE_FLAG = [
   '--since <time>',

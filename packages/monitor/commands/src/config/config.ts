@@ -14,7 +14,8 @@ import { testNotificationCommand } from './test-notification.js';
 const introduction = (
   settingsFile: string,
 ): string => `Flags override environment variables, which override the settings file.
-A relay or collector reads only the one that --config names. The monitor's is
+A relay or collector has no file unless --config or AEP_CONFIG names one.
+The monitor's is
 ${settingsFile}
 
 To see the effective settings, run: aep config check [relay|collector]`;

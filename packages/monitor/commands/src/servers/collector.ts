@@ -7,7 +7,7 @@ const COMMON_FLAGS = {
   ...DEPLOYMENT_FLAGS,
   data: ['folder', 'Folder for the tokens and, by default, the Events'],
   store: ['place', 'Keep Events in this folder or database instead'],
-  'store-mb': ['n', 'Keep only the newest N MB (default: no limit)'],
+  'store-mb': ['n', 'Keep only the newest N MB of files (default: no limit)'],
   'store-days': ['n', 'Keep only the last N days (default: no limit)'],
 } as const;
 
@@ -22,9 +22,7 @@ export function collectorCommand(context: MonitorContext, servers: Servers) {
       return await servers.runCollector(sources);
     },
   )
-    .description(
-      'Run a collector. It stores Events in files or a database, and streams them to consumers. Ctrl-C or SIGTERM stops it.',
-    )
+    .description('Run a collector. It stores Events in files or a database, and streams them.')
     .addHelpText('after', 'For a page, run: aep monitor --port 0 --data ./page --upstream URL')
     .addHelpText('after', 'Example: aep collector --port 9000 --data ./aep');
 }
