@@ -76,8 +76,8 @@ it('the on-call page holds with a certificate for a host name, and a store that 
 
 it('the page on tokens creates, rotates and revokes them while a collector runs', async () => {
   const start = `\`\`\`console
-$ export AEP_DATA=./aep AEP_PORT=8787 AEP_LOG_LEVEL=error
-$ aep collector &
+$ export AEP_PORT=8787 AEP_LOG_LEVEL=error
+$ aep collector --data ./aep &
 collector ready at …
 \`\`\`
 `;
