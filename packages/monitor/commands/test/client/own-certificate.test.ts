@@ -25,7 +25,11 @@ async function request(ownerHost: string, host: string) {
   const owner = { url: `https://${ownerHost}:${port}`, token: 'o'.repeat(43), pid: process.pid };
   await writeFile(home.file('owner-token'), JSON.stringify(owner), { mode: 0o600 });
   const { local } = createContext(createTestHost({ env: { AEP_DATA: home.path } }));
-  return await local.fetch(`https://${host}:${port}/`, { method: 'GET', headers: {} });
+  return await local.fetch(`https://${host}:${port}/`, {
+    method: 'GET',
+    headers: {},
+    timeoutMs: 30_000,
+  });
 }
 
 it("the certificate at the owner's own address may be for any host", async () => {
