@@ -15,7 +15,7 @@ const introduction = (
   settingsFile: string,
 ): string => `Flags override environment variables, which override the settings file.
 A relay or collector has no file unless --config or AEP_CONFIG names one.
-The monitor's is
+The monitor's settings file is
 ${settingsFile}
 
 To see the effective settings, run: aep config check [relay|collector]`;

@@ -32,7 +32,7 @@ function describeFiles(names: readonly ServerName[], monitorFile: string): strin
   return [
     ...(others === ''
       ? []
-      : [`  A ${others} has no settings file unless --config or AEP_CONFIG names one.`]),
+      : [`  A ${others} has no file unless --config or AEP_CONFIG names one.`]),
     ...(names.includes('monitor') ? [`  The monitor's settings file is ${monitorFile}`] : []),
   ];
 }
