@@ -5,12 +5,13 @@ import { join } from 'node:path';
 
 import { createSecret } from '@aepkit/access/internal';
 import { writeOwnerToken } from '@aepkit/access/internal/owner-token';
+import { hookFolder } from '@aepkit/agents/folders';
 import { folderHookKeyFile, hookKeyFile } from '@aepkit/agents/hook-client/protocol';
 import { tempDir } from '@aepkit/testkit';
 import { expect, it } from 'vitest';
 
 import { spoolFor, storyOf } from '../hook-support.js';
-import { aepIn, DATA, startMonitor } from '../support.js';
+import { aepIn, startMonitor } from '../support.js';
 
 const CALLS = [
   { hook_event_name: 'UserPromptSubmit', prompt: 'Say hello', prompt_id: 'p' },
@@ -24,8 +25,8 @@ it.each(['its hook folder', 'AEP_URL'])(
     await using home = await tempDir();
     const aep = aepIn(home.path);
     const { url, process: monitor } = await startMonitor(aep);
-    const folder = join(home.path, DATA, 'hook');
     const user = { platform: process.platform, env: {}, home: home.path };
+    const folder = hookFolder(undefined, user);
     // The socket needs no proof.
     await rm(join(folder, 'socket'), { force: true });
     for (const file of [folderHookKeyFile(folder), hookKeyFile(new URL(url), user)]) {
