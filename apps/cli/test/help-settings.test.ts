@@ -5,7 +5,7 @@ import { expect, it } from 'vitest';
 import { aepIn } from './support.js';
 
 const aep = aepIn(homedir());
-const NAMED_FILE = 'has no file unless --config or AEP_CONFIG names one';
+const NAMED_FILE = 'needs --config or AEP_CONFIG to read a settings file';
 
 async function explain(word: string): Promise<string> {
   return (await aep.call(['help', word])).stdout;

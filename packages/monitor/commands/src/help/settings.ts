@@ -32,7 +32,7 @@ function describeFiles(names: readonly ServerName[], monitorFile: string): strin
   return [
     ...(others === ''
       ? []
-      : [`  A ${others} has no file unless --config or AEP_CONFIG names one.`]),
+      : [`  A ${others} needs --config or AEP_CONFIG to read a settings file.`]),
     ...(names.includes('monitor') ? [`  The monitor's settings file is ${monitorFile}`] : []),
   ];
 }
