@@ -14,7 +14,7 @@ import { testNotificationCommand } from './test-notification.js';
 const introduction = (
   settingsFile: string,
 ): string => `Flags override environment variables, which override the settings file.
-A relay or collector has no file unless --config or AEP_CONFIG names one.
+A relay or collector needs --config or AEP_CONFIG to read a settings file.
 The monitor's settings file is
 ${settingsFile}
 

@@ -7,7 +7,7 @@ const COMMON_FLAGS = {
   ...DEPLOYMENT_FLAGS,
   data: ['folder', 'Folder for the tokens and, by default, the Events'],
   store: ['place', 'Keep Events in this folder or database instead'],
-  'store-mb': ['n', 'Limit a folder store to N MB (default: no limit)'],
+  'store-mb': ['n', 'Keep only the newest N MB (folders; default: no limit)'],
   'store-days': ['n', 'Keep only the last N days (default: no limit)'],
 } as const;
 
