@@ -257,6 +257,17 @@ it('the refusal of a call with an email address names piiInQuestions to both sid
   await expect(call).rejects.toThrow(/^nobody could allow send.*piiInQuestions/);
 });
 
+it.each([
+  ['allow', 'control.rejected'],
+  ['later', 'attention.resolved'],
+])('a partly hidden choice treats the option %s as a server does', async (option, last) => {
+  const { session, answer, events } = await agent({ ceiling: 'redacted' });
+  const options = ['allow', 'later'].map((id) => ({ id, label: id }));
+  void session.ask({ prompt: 'Write to kim@example.com?', options });
+  await answer('c1', { option });
+  expect(events().at(-1)?.type).toBe(last);
+});
+
 it('piiInQuestions leaves an email address in the question, and nowhere else', async () => {
   const { session, answer, events } = await agent({ ceiling: 'redacted', piiInQuestions: true });
   const call = session.startRun().startTool('send', { to: 'kim@example.com' }).ask();

@@ -5,7 +5,6 @@ import type { WireEvent } from '@aepkit/envelope';
 import { withResolvers } from '@aepkit/utils';
 
 import type { Ingress } from './contracts.js';
-import type { Admission } from './event-log.js';
 
 /** Replaces secrets in whatever a hub stores, at any capture level. If it rejects, nothing is. */
 export interface SecretFilter {
@@ -13,13 +12,6 @@ export interface SecretFilter {
   events(events: readonly WireEvent[], from: Ingress): Promise<readonly WireEvent[]> | undefined;
   /** Like `events`, but a stop must not wait behind its sender's batches. */
   command(command: WireEvent): Promise<WireEvent> | undefined;
-  /** Called after a commit of Events that may have been changed. Must not throw. */
-  stored(
-    originals: readonly WireEvent[],
-    copies: readonly WireEvent[],
-    admissions: readonly Admission[],
-    from: Ingress,
-  ): void;
 }
 
 /** Keeps each sender's batches in order, without letting senders block each other. */

@@ -24,7 +24,8 @@ export interface RedactionOptions {
   readonly at: 'ingest' | 'fan-out';
   /**
    * Returns a copy of each `full` Event at `redacted` or below, in the same order. If it rejects,
-   * senders get `unavailable`, and consumers get the Events at `metadata`.
+   * senders get `unavailable`, and consumers get the Events at `metadata`. A question whose text it
+   * changes can only be denied by those who get the copy.
    *
    * @param caller the sender or consumer that's waiting for the result
    */
@@ -66,16 +67,23 @@ function guard(redact: RedactionOptions['redact']): Pipeline {
   };
 }
 
+/** Marks the copies that hide a part of a question. */
+interface Marker {
+  mark(originals: readonly WireEvent[], copies: readonly WireEvent[]): WireEvent[];
+}
+
 /** Runs the pipeline for senders and consumers. */
 export class Redaction {
   readonly isAtIngest: boolean;
   readonly #redact: Pipeline;
+  readonly #questions: Marker;
 
-  constructor(options: RedactionOptions) {
+  constructor(options: RedactionOptions, questions: Marker) {
     checkOptionNames('redactWith', options, OPTIONS);
     const { at, redact } = options;
     this.isAtIngest = at === 'ingest';
     this.#redact = guard(redact);
+    this.#questions = questions;
   }
 
   /** Lowers Events to `redacted`. Rejects if the pipeline does. */
@@ -84,7 +92,8 @@ export class Redaction {
     const copies = fullEvents.length === 0 ? [] : await this.#redact(fullEvents, caller);
     const copyOf = new Map(fullEvents.map((wire, index) => [wire, copies[index]]));
     // Gate again, in case a faulty pipeline left something at `full`.
-    return events.map((wire) => gateTrusted(copyOf.get(wire) ?? wire, 'redacted'));
+    const gated = events.map((wire) => gateTrusted(copyOf.get(wire) ?? wire, 'redacted'));
+    return this.#questions.mark(events, gated);
   }
 
   /**

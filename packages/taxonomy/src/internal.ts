@@ -2,6 +2,7 @@ export { DESCRIBED, HIDDEN_MESSAGE, hideErrorName } from './described.js';
 export { findStaleDigests, mayHaveSecret } from './digests.js';
 export { type FormField, parseChoices, parseForm } from './form.js';
 export { gateTrusted } from './gate.js';
+export { hidesQuestion, hidesText, QUESTION_MEMBERS } from './hidden-text.js';
 export type { CeilingOptions, Ceilings } from './producer/ceilings.js';
 export {
   categoryOf,
@@ -31,7 +32,9 @@ export {
 export {
   isShownWhole,
   needsWholeText,
+  offersAllow,
   PREVIEW_DIGEST,
+  roomForMark,
   SHOWN_IN,
   type ShownIn,
   shownIn,

@@ -1,6 +1,6 @@
 // Nobody should allow what they can't see, so whatever hides part of a request has to say so. The
 // member holds no content, and survives at the capture level `metadata`.
-import { own, ownString } from '@aepkit/utils';
+import { elementsOf, own, ownString } from '@aepkit/utils';
 
 /** The `attention.requested` member that holds a {@link ShownIn}. */
 export const SHOWN_IN = 'aepkit.shown_in';
@@ -39,4 +39,15 @@ export function isShownWhole(payload: unknown): boolean {
  */
 export function needsWholeText(payload: unknown, option: unknown): boolean {
   return own(payload, 'kind') === 'permission' ? option !== 'deny' : option === 'allow';
+}
+
+/** Whether some answer to a request requires seeing all of it. */
+export function offersAllow(payload: unknown): boolean {
+  const ids = elementsOf(own(payload, 'options')).map((option) => own(option, 'id'));
+  return [undefined, ...ids].some((id) => needsWholeText(payload, id));
+}
+
+/** Returns how many bytes an altered Event has to leave free, so that it can still be marked. */
+export function roomForMark(type: string): number {
+  return type === 'attention.requested' ? `,"${SHOWN_IN}":"terminal"`.length : 0;
 }

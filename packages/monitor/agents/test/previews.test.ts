@@ -19,7 +19,7 @@ const AGENTS = Object.keys(SHELLS) as (keyof typeof SHELLS)[];
 const KEY = 'sk9Xq2LmP7vR4tZ8';
 
 async function create(agent: string, options: Partial<AdapterOptions> = {}) {
-  return (await loadAgent(agent)).adapter.create({ host: 'box', ...options });
+  return (await loadAgent(agent)).adapter.create({ host: 'box', home: '/home/dev', ...options });
 }
 
 function payload(tool: string, input: unknown): object {
@@ -87,6 +87,17 @@ describe('redacted text', () => {
 
   it("a prompt in which ~ is the agent's own home is complete", async () => {
     expect(await run('ls /home/dev/shop')).toMatchObject({ shownIn: 'prompt' });
+  });
+
+  it("the working folder doesn't make a home the agent's own", async () => {
+    const input = { command: 'ls /home/dev/shop' };
+    expect((await ask('claude-code', 'Bash', input, { home: '/root' })).shownIn).toBe('preview');
+  });
+
+  it("our home isn't that of another sender's agent", async () => {
+    const call = payload('Bash', { command: 'ls /home/dev/shop' });
+    const record = (await create('claude-code')).read(call, { isWaiting: true, stranger: 'bob' });
+    expect(view(record).shownIn).toBe('preview');
   });
 });
 

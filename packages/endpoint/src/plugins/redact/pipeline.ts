@@ -16,7 +16,6 @@ export interface PipelineOptions {
   /** Secrets that other plugins have found. */
   readonly secrets: SessionSecrets;
   readonly readOptions: () => RedactorOptions;
-  readonly hasPreviews: () => boolean;
   readonly onError: (error: unknown) => void;
 }
 
@@ -111,7 +110,7 @@ export class Pipeline {
   }
 
   async #run(items: readonly RedactItem[], stranger: string | undefined): Promise<Results> {
-    const { maxBytes, secrets, readOptions, hasPreviews, onError } = this.#options;
+    const { maxBytes, secrets, readOptions, onError } = this.#options;
     // A reader may have skipped the Event that revealed a secret, so pass known ones along.
     const sessions = new Set(
       items.filter(({ treatment }) => treatment !== 'listed').map(({ session }) => session),
@@ -119,7 +118,7 @@ export class Pipeline {
     const knownSecrets = [...sessions].map(
       (session) => [session, secrets.of(session, stranger).values()] as const,
     );
-    const task = { items, maxBytes, hasPreviews: hasPreviews(), stranger, knownSecrets };
+    const task = { items, maxBytes, stranger, knownSecrets };
 
     const options = readOptions();
     const threadHasOptions = this.#thread.isRunning && options === this.#sentOptions;

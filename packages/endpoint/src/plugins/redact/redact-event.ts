@@ -1,12 +1,10 @@
-import type { AepEvent, JsonObject, JsonValue, WireEvent } from '@aepkit/envelope';
-import { lowerData, type LoweredData, type Redactor } from '@aepkit/taxonomy';
-import { gateTrusted, SHOWN_IN, shownIn } from '@aepkit/taxonomy/internal';
-import { elementsOf, isObject, JsonEditor, own, ownString, utf8Length } from '@aepkit/utils';
+import type { JsonValue, WireEvent } from '@aepkit/envelope';
+import { lowerData, type Redactor } from '@aepkit/taxonomy';
+import { gateTrusted, roomForMark } from '@aepkit/taxonomy/internal';
+import { elementsOf, isObject, JsonEditor, own, utf8Length } from '@aepkit/utils';
 
 /** Headroom for the members that are added after the payload is truncated. */
 const RESERVED_BYTES = 64;
-/** Matches a placeholder or a truncation. Shortening a home folder to `~` hides nothing. */
-const HIDDEN = /\[REDACTED:|…/;
 
 /** JSON source text access, which Node has had since version 21. */
 const sourceJson = JSON as unknown as {
@@ -35,31 +33,17 @@ export function redactEvent(wire: WireEvent, redactor: Redactor, maxBytes: numbe
   const room = maxBytes - utf8Length(gateTrusted(wire, 'none').json) - RESERVED_BYTES;
   const context = { agent, subject, redactor, maxBytes: room };
   const lowered = lowerData(type, data, 'redacted', context);
-  const payload = flagHiddenPrompt(wire.event, lowered);
   const editor = new JsonEditor(wire.json);
   editor.filter('{', (name) => {
     if (name === 'capture') editor.replace(JSON.stringify(lowered.capture));
     if (name === 'data') {
-      editor.replace(JSON.stringify(restoreNumbers(payload, parseRawNumbers(wire))));
+      editor.replace(JSON.stringify(restoreNumbers(lowered.data ?? {}, parseRawNumbers(wire))));
     }
     return true;
   });
   // Unlisted members can't be truncated, and their placeholders may be longer than the secrets.
   const json = editor.result();
-  return utf8Length(json) <= maxBytes ? json : gateTrusted(wire, 'none').json;
-}
-
-/** Flags a request that redaction has partly hidden, so nobody allows what they can't see. */
-function flagHiddenPrompt(
-  { type, data }: AepEvent,
-  { capture, data: redacted = {} }: LoweredData,
-): JsonObject {
-  if (type !== 'attention.requested' || shownIn(data) === 'preview') return redacted;
-  const originalPrompt = ownString(data, 'prompt') ?? '';
-  const redactedPrompt = ownString(redacted, 'prompt') ?? '';
-  const isHidden =
-    redactedPrompt !== originalPrompt && (capture !== 'redacted' || HIDDEN.test(redactedPrompt));
-  return isHidden ? { ...redacted, [SHOWN_IN]: 'terminal' } : redacted;
+  return utf8Length(json) <= maxBytes - roomForMark(type) ? json : gateTrusted(wire, 'none').json;
 }
 
 /** Returns the payload with each number as its original text. */

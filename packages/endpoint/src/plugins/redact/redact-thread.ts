@@ -37,7 +37,6 @@ export interface RedactItem {
 export interface RedactTask {
   readonly items: readonly RedactItem[];
   readonly maxBytes: number;
-  readonly hasPreviews: boolean;
   /** The sender under whose name secrets are remembered: see `SessionSecrets`. */
   readonly stranger: string | undefined;
   /** Secrets that were found elsewhere for these sessions. */
@@ -49,7 +48,7 @@ let remover = createSecretRemover({});
 const secrets = new SessionSecrets();
 
 serveTasks<RedactTasks>(() => ({
-  redact({ items, maxBytes, hasPreviews, stranger, knownSecrets }, options) {
+  redact({ items, maxBytes, stranger, knownSecrets }, options) {
     if (options !== undefined) {
       redactor = createRedactor(options);
       remover = createSecretRemover(options);
@@ -65,7 +64,7 @@ serveTasks<RedactTasks>(() => ({
         treatment === 'listed'
           ? remover.listed(payload)
           : remover.known(payload, memory(), maxBytes);
-      return removeSecrets(json, { replace, maxBytes, hasPreviews });
+      return removeSecrets(json, { replace, maxBytes });
     });
   },
 }));

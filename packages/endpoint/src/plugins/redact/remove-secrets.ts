@@ -1,23 +1,13 @@
-import { isDeepStrictEqual } from 'node:util';
-
-import { type AepEvent, parseEvent } from '@aepkit/envelope';
+import { parseEvent } from '@aepkit/envelope';
 import { parseStored } from '@aepkit/envelope/internal';
-import {
-  findStaleDigests,
-  gateTrusted,
-  isShownWhole,
-  SHOWN_IN,
-  type ShownIn,
-} from '@aepkit/taxonomy/internal';
-import { elementsOf, ignoreErrors, JsonEditor, own, utf8Length } from '@aepkit/utils';
+import { findStaleDigests, gateTrusted, roomForMark } from '@aepkit/taxonomy/internal';
+import { ignoreErrors, JsonEditor, utf8Length } from '@aepkit/utils';
 
 export interface RemovalOptions {
   /** Replaces the secrets in a payload's JSON. */
   readonly replace: (json: string) => string;
   /** Maximum size of the result. */
   readonly maxBytes: number;
-  /** Whether those who may answer a question can get its real text from this server. */
-  readonly hasPreviews: boolean;
 }
 
 /**
@@ -40,12 +30,9 @@ function editEvent(source: string, original: string, options: RemovalOptions): s
   if (replaced === payload && source === original) return source;
 
   const before = parseStored(original);
-  const after: unknown = JSON.parse(replaced);
-  const location = locateQuestion(before, after, options);
-  const dropped = [...findStaleDigests(before.data, after), ...(location ? [SHOWN_IN] : [])];
+  const dropped = findStaleDigests(before.data, JSON.parse(replaced));
   const data = new JsonEditor(replaced);
   data.filter('{', (name) => !dropped.includes(name));
-  if (location !== undefined) data.append(SHOWN_IN, JSON.stringify(location));
 
   const event = new JsonEditor(source);
   event.filter('{', (name) => {
@@ -53,7 +40,7 @@ function editEvent(source: string, original: string, options: RemovalOptions): s
     return true;
   });
   // An invalid or oversized Event would be refused by every reader.
-  const maxBytes = Math.max(options.maxBytes, utf8Length(original));
+  const maxBytes = Math.max(options.maxBytes, utf8Length(original)) - roomForMark(before.type);
   return parseEvent(event.result(), { maxBytes }).json;
 }
 
@@ -65,24 +52,4 @@ function readPayload(json: string): string | undefined {
     return true;
   });
   return payload;
-}
-
-/** Returns where a question can be seen in full, if it's only now that a part of it is hidden. */
-function locateQuestion(
-  { type, data: before }: AepEvent,
-  after: unknown,
-  { hasPreviews }: RemovalOptions,
-): ShownIn | undefined {
-  if (type !== 'attention.requested' || !isShownWhole(before)) return undefined;
-  const isSame = (read: (payload: unknown) => unknown): boolean =>
-    isDeepStrictEqual(read(before), read(after));
-  const shown = ['kind', 'prompt', 'options', 'fields'];
-  if (isSame((payload) => shown.map((name) => own(payload, name)))) return undefined;
-
-  // A preview only restores the prompt and labels.
-  const keepsIds = isSame((payload) => [
-    own(payload, 'kind'),
-    ...elementsOf(own(payload, 'options')).map((option) => own(option, 'id')),
-  ]);
-  return hasPreviews && keepsIds ? 'preview' : 'terminal';
 }

@@ -6,7 +6,6 @@ import { attributesOf } from '@aepkit/envelope/internal';
 import type { Ingress } from '@aepkit/hub';
 import type { SecretFilter } from '@aepkit/hub/internal';
 
-import type { HiddenQuestions } from './hidden-questions.js';
 import type { Pipeline, Requester } from './pipeline.js';
 import type { Treatment } from './redact-thread.js';
 
@@ -15,14 +14,13 @@ const COMMANDS: Requester = { name: '' };
 
 export interface SecretFilterOptions {
   readonly pipeline: Pick<Pipeline, 'redact'>;
-  readonly questions: HiddenQuestions;
   readonly hasListedSecrets: () => boolean;
   /** Whether the built-in rules apply to an Event too. */
   readonly removesKnownSecrets: (type: string, from: Ingress) => boolean;
 }
 
 export function createSecretFilter(options: SecretFilterOptions): SecretFilter {
-  const { pipeline, questions, hasListedSecrets, removesKnownSecrets } = options;
+  const { pipeline, hasListedSecrets, removesKnownSecrets } = options;
   return {
     events(events, from) {
       const listed = hasListedSecrets() ? 'listed' : undefined;
@@ -37,15 +35,6 @@ export function createSecretFilter(options: SecretFilterOptions): SecretFilter {
     command(command) {
       if (!hasListedSecrets() || command.event.data === undefined) return undefined;
       return pipeline.redact([command], () => 'listed', COMMANDS).then(([copy]) => copy ?? command);
-    },
-    stored(originals, copies, admissions, { principal }) {
-      for (const [index, original] of originals.entries()) {
-        const copy = copies[index] ?? original;
-        // A duplicate may say something else than the question that's stored.
-        if (copy === original || admissions[index] === 'duplicate') continue;
-        questions.add(original, copy, emitsAs(principal));
-      }
-      questions.observe(copies);
     },
   };
 }

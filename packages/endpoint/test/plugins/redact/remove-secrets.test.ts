@@ -1,5 +1,4 @@
 import { parseEvent } from '@aepkit/envelope';
-import { SHOWN_IN } from '@aepkit/taxonomy/internal';
 import { buildWire } from '@aepkit/testkit';
 import { expect, it } from 'vitest';
 
@@ -9,7 +8,6 @@ const SECRET = '[REDACTED:secret]';
 const OPTIONS: RemovalOptions = {
   replace: (json) => json.replaceAll('hush', SECRET),
   maxBytes: 1000,
-  hasPreviews: true,
 };
 
 function remove(type: string, data: object, options: Partial<RemovalOptions> = {}) {
@@ -34,34 +32,20 @@ it('a digest is dropped, unless its content is there and unchanged', () => {
   expect(call({ args: { command: 'ls' }, note: 'hush' })).toBe('d');
 });
 
-it.each([
-  ['prompt', { prompt: 'run hush' }, true, 'preview'],
-  ['prompt, on a server without previews', { prompt: 'run hush' }, false, 'terminal'],
-  [
-    'prompt, which a hook said was whole',
-    { prompt: 'hush', [SHOWN_IN]: 'prompt' },
-    true,
-    'preview',
-  ],
-  ['prompt, which was hidden before', { prompt: 'hush', [SHOWN_IN]: 'nowhere' }, true, 'nowhere'],
-  ['label', { options: [{ id: 'a', label: 'hush' }] }, true, 'preview'],
-  ['option id', { options: [{ id: 'hush', label: 'Yes' }] }, true, 'terminal'],
-  ['context, which is not shown', { context: { a: 'hush' } }, true, undefined],
-])('a question with a secret in its %s is marked accordingly', (_, more, hasPreviews, location) => {
-  const data = { kind: 'permission', prompt: 'Run?', ...more };
-  expect(remove('attention.requested', data, { hasPreviews }).data?.[SHOWN_IN]).toBe(location);
-});
-
 it('an Event that its placeholders would make too large is lowered', () => {
   const text = 'hush '.repeat(100);
   expect(remove('run.started', { trigger: 'user', prompt: text })).toMatchObject({
     capture: 'metadata',
     data: { trigger: 'user' },
   });
-  expect(remove('attention.requested', { kind: 'permission', prompt: text }).data).toMatchObject({
-    [SHOWN_IN]: 'preview',
-  });
   expect(remove('run.started', { unlisted: text })).not.toHaveProperty('data');
+});
+
+it('a question leaves room for its mark', () => {
+  const data = { kind: 'permission', prompt: `hush ${'a'.repeat(200)}` };
+  const maxBytes = JSON.stringify(remove('attention.requested', data)).length;
+  expect(remove('attention.requested', data, { maxBytes }).capture).toBe('metadata');
+  expect(remove('attention.requested', data, { maxBytes: maxBytes + 30 }).capture).toBe('full');
 });
 
 it('an Event loses its payload if the search fails', () => {

@@ -2,7 +2,6 @@ import type { Principal } from '@aepkit/access';
 import { RESPOND } from '@aepkit/client/internal/control';
 import { createId, type WireEvent } from '@aepkit/envelope';
 import { callbackSink, type PeerConnection } from '@aepkit/hub';
-import { SHOWN_IN } from '@aepkit/taxonomy/internal';
 import { buildWire } from '@aepkit/testkit';
 import { Thread } from '@aepkit/utils/threads';
 import { afterAll, expect, it, onTestFinished, vi } from 'vitest';
@@ -32,7 +31,7 @@ function spyOnThread() {
 }
 
 /** Connects an agent that asks a question, and someone who can send it commands. */
-async function ask(prompt: string, more: object = {}) {
+async function ask(prompt: string) {
   const session = createId();
   const delivered: WireEvent[] = [];
   const connect = (role: 'emitter' | 'consumer') => {
@@ -47,7 +46,7 @@ async function ask(prompt: string, more: object = {}) {
     return { principal, via: 'connection', connection } as const;
   };
   const options = ['allow', 'deny'].map((id) => ({ id, label: id }));
-  const data = { kind: 'permission', prompt, options, ...more };
+  const data = { kind: 'permission', prompt, options };
   const type = 'attention.requested';
   const request = buildWire({ id: createId(), session, seq: 0, type, capture: 'redacted', data });
   await hub.ingest([request], connect('emitter'));
@@ -130,19 +129,6 @@ it('without previews, an altered question can only be denied, and a whole one al
   const whole = await ask('Deploy?');
   await whole.send(whole.command({ option: 'allow' }));
   expect([altered.delivered.length, whole.delivered.length]).toEqual([1, 1]);
-});
-
-it('a question that another replica has marked as hidden can only be denied', async () => {
-  const { command, send, delivered } = await ask('Deploy?', { [SHOWN_IN]: 'terminal' });
-  await expect(send(command({ option: 'allow' }))).rejects.toThrow('can only deny it');
-  await send(command({ option: 'deny' }));
-  expect(delivered).toHaveLength(1);
-});
-
-it('an answer is checked against the real options, not the stored ones', async () => {
-  const options = [{ id: 'allow', label: 'hush' }];
-  const { command, send } = await ask('Deploy?', { kind: 'input', options });
-  await expect(send(command({ text: 'hush' }))).rejects.toThrow('can only deny it');
 });
 
 it('without a listed secret, Events are stored unchanged and no thread is used', async () => {

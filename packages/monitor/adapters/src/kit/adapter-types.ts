@@ -34,6 +34,11 @@ export interface AdapterOptions extends CeilingOptions {
    */
   readonly redactor?: SessionRedactor | undefined;
   /**
+   * The home folder of the owner's agents. A request in which `~` stands for any other can only be
+   * allowed with its preview.
+   */
+  readonly home?: string | undefined;
+  /**
    * Secrets found so far, which are removed from later text in the same session. Share it between
    * adapters that read the same sessions.
    *

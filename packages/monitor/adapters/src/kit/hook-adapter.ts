@@ -115,7 +115,7 @@ export class HookAdapter {
     ];
     this.#host = options.host;
     const secrets = options.secrets ?? new SessionSecrets();
-    this.#reader = { spec, lowering, secrets, now: options.now ?? Date.now };
+    this.#reader = { spec, lowering, secrets, home: options.home, now: options.now ?? Date.now };
     this.#createId = options.createId ?? (() => createId());
     this.#namedRuns = options.namedRuns ?? spec.namedRuns ?? false;
     this.#findStranger = options.findStranger;

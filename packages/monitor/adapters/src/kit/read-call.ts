@@ -37,6 +37,7 @@ export interface CallReader {
   readonly spec: AdapterSpec;
   readonly lowering: LowerOptions;
   readonly secrets: SessionSecrets;
+  readonly home: string | undefined;
   readonly now: () => number;
 }
 
@@ -44,7 +45,7 @@ export interface CallReader {
 export function readCall(
   payload: unknown,
   options: ReadOptions,
-  { spec, lowering, secrets, now }: CallReader,
+  { spec, lowering, secrets, home, now }: CallReader,
 ): HookRecord {
   const key = validateIdempotencyKey(options.idempotencyKey);
   const call = parseHookCall(payload, spec);
@@ -71,7 +72,11 @@ export function readCall(
   const recordedEvents = allowedEvents.map((event) =>
     toRecordedEvent(withoutAnswerMarkup(event), context, lowerOptions),
   );
-  const waitingCall = { original: allowedEvents, cwd: call.text('cwd') };
+  const waitingCall = {
+    original: allowedEvents,
+    cwd: call.text('cwd'),
+    home: options.stranger === undefined ? home : undefined,
+  };
 
   return defined({
     v: RECORD_VERSION,

@@ -4,10 +4,9 @@ import type { Redaction } from '@aepkit/endpoint/plugins';
 import type { AddRoute } from '@aepkit/model/api/server';
 import { backgroundTimers, within } from '@aepkit/utils';
 
-import { mayPreview } from './approvals/allow-rights.js';
 import { Approvals } from './approvals/approvals.js';
 import { reopenIfAnswerIsLost } from './approvals/held-requests.js';
-import { alteredQuestions, previewRoute } from './approvals/previews.js';
+import { servePreviews } from './approvals/previews.js';
 import { serveProgramPreviews } from './approvals/program-previews.js';
 import { ServerPrompts } from './approvals/server-prompts.js';
 import { Moves } from './handoff/moves.js';
@@ -48,10 +47,9 @@ export async function wireHooks(deps: WiringDeps, values: HookValues) {
   host.hub.storeCommandsAs((command) => lowerCommand(command, ingest.adapters.config.options));
   redaction.setMonitorRules({
     removesKnownSecrets: (type, from) => needsRedaction(type, from, ingest.adapters.config.options),
-    mayPreview,
   });
   const programPreviews = serveProgramPreviews(host, history);
-  previewRoute(api, [approvals, programPreviews, alteredQuestions(redaction)]);
+  servePreviews({ api, hub: host.hub, instance: host.id }, [approvals, programPreviews]);
   agentsRoute(api, { data, ingest, trackers });
   server.addRoutes();
 

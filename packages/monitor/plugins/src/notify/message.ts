@@ -22,7 +22,7 @@ import {
   type Work,
 } from '@aepkit/model/activity';
 import { keepWordOrder, listWarnings, toMarkedString } from '@aepkit/model/preview';
-import { shownIn } from '@aepkit/taxonomy/internal';
+import { isShownWhole } from '@aepkit/taxonomy/internal';
 import { cutText, elementsOf, own } from '@aepkit/utils';
 
 import type { Trigger } from './triggers.js';
@@ -260,7 +260,7 @@ function describeCall(request: AepEvent | undefined): Pick<Details, 'warning' | 
   const hasText = capture === 'redacted' || capture === 'full';
   return {
     warning: listWarnings(data).join('\n'),
-    isPartial: !hasText || (shownIn(data) ?? 'prompt') !== 'prompt',
+    isPartial: !hasText || !isShownWhole(data),
   };
 }
 

@@ -11,9 +11,14 @@ import {
   OBSTACLES,
   type Preview,
 } from '@aepkit/model/preview';
-import type { Redactor as FindingRedactor } from '@aepkit/redaction';
-import type { Redactor } from '@aepkit/taxonomy';
-import { ceilingOf, SHOWN_IN, type ShownIn, shownIn } from '@aepkit/taxonomy/internal';
+import {
+  ceilingOf,
+  hidesQuestion,
+  hidesText,
+  SHOWN_IN,
+  type ShownIn,
+  shownIn,
+} from '@aepkit/taxonomy/internal';
 import { defined, elementsOf, isObject, own, ownString } from '@aepkit/utils';
 
 import { AdapterError } from '../errors.js';
@@ -23,8 +28,6 @@ import { offerRule } from './offer-rule.js';
 /** In UTF-16 code units. */
 const MAX_CHARS = 524_288;
 const MAX_BLOCKS = 1000;
-/** Bounds the cost of `showsText`. A longer redacted prompt always needs its preview. */
-const MAX_REDACTED_PROMPT_CHARS = 4096;
 
 const REQUEST = 'attention.requested';
 
@@ -37,11 +40,13 @@ interface WaitingCall {
   /** The call's Events before redaction. */
   readonly original: readonly HookEvent[];
   readonly cwd: string | undefined;
+  /** The agent's own home folder, if it's known here. */
+  readonly home: string | undefined;
 }
 
 export function addPreview(
   events: readonly RecordedEvent[],
-  { original, cwd }: WaitingCall,
+  { original, cwd, home }: WaitingCall,
   options: LowerOptions,
 ): EventsWithPreview {
   const proposal = original.find((event) => event.proposal !== undefined)?.proposal;
@@ -58,7 +63,7 @@ export function addPreview(
     const isInPrompt =
       obstacle === undefined &&
       wholePrompt !== undefined &&
-      showsText(request, { text: wholePrompt, cwd }, options.redactor);
+      !hidesText(wholePrompt, readCallText(request), home);
     return defined({
       [SHOWN_IN]: resolveShownIn(request, preview, isInPrompt),
       [LEAVES_SANDBOX]: leavesSandbox === true ? true : undefined,
@@ -85,7 +90,7 @@ export function parsePreview(
     const data = own(sent[index], 'data');
     // Only waiting calls have this field.
     if (own(data, SHOWN_IN) === undefined) return event;
-    const isInPrompt = shownIn(data) === 'prompt' && own(data, 'prompt') === event.data?.prompt;
+    const isInPrompt = shownIn(data) === 'prompt' && !hidesQuestion(data, event.data);
     const offer = { rule: findRule(data), preview, redactor: options.redactor };
     return extendPermissionRequest(event, () =>
       defined({
@@ -138,29 +143,10 @@ function resolveShownIn(
   return preview === undefined || preview.obstacle !== undefined ? 'terminal' : 'preview';
 }
 
-/**
- * Returns whether the stored prompt shows `text` in full. The only harmless redaction is `~` for
- * the home folder that the agent is working in.
- */
-function showsText(
-  { data }: RecordedEvent,
-  { text, cwd = '' }: { readonly text: string; readonly cwd: string | undefined },
-  redactor: Redactor,
-): boolean {
+/** Returns the stored prompt without its heading. */
+function readCallText({ data }: RecordedEvent): string {
   const [, ...lines] = (ownString(data, 'prompt') ?? '').split('\n');
-  const stored = lines.join('\n');
-  if (stored === text) return true;
-  if (text.length > MAX_REDACTED_PROMPT_CHARS || stored !== redactor.text(text)) return false;
-
-  // A custom redactor may not report what it changed.
-  const findings = (redactor as Partial<FindingRedactor>).find?.(text) ?? [];
-  return (
-    findings.length > 0 &&
-    findings.every(
-      ({ kind, start, end }) =>
-        kind === 'home' && `${cwd}/`.startsWith(`${text.slice(start, end)}/`),
-    )
-  );
+  return lines.join('\n');
 }
 
 function readPreview(value: unknown): Preview {

@@ -1,3 +1,5 @@
+import { homedir } from 'node:os';
+
 import {
   type AdapterOptions,
   type Ceilings,
@@ -27,9 +29,9 @@ export interface CaptureSettings extends RedactionValues {
  */
 export function captureOptions(
   ...settings: readonly [CaptureSettings, ...CaptureSettings[]]
-): Ceilings & Required<Pick<AdapterOptions, 'redactor'>> {
+): Ceilings & Required<Pick<AdapterOptions, 'redactor' | 'home'>> {
   const redactor = createRedactor(redactorOptions(...settings));
-  return { ...settings.map(parseCeilings).reduce(lowerCeilings), redactor };
+  return { ...settings.map(parseCeilings).reduce(lowerCeilings), redactor, home: homedir() };
 }
 
 const CATEGORY_LEVEL = /^(?<category>[a-z0-9][a-z0-9_-]{0,63})=(?<level>.+)$/;

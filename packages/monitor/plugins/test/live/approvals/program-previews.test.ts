@@ -1,20 +1,18 @@
 // The real text of a local program's question: who can supply it, and who gets it.
+import type { Principal } from '@aepkit/access';
 import { RESPOND } from '@aepkit/client/internal/control';
 import { digestPreview, PREVIEW_PATH } from '@aepkit/emitter/internal/agent-key';
-import { type Caller, startPlugins } from '@aepkit/endpoint/testing';
-import { createId, type WireEvent } from '@aepkit/envelope';
-import { type Hub, HubError } from '@aepkit/hub';
-import { definePlugin } from '@aepkit/plugin';
+import type { Caller } from '@aepkit/endpoint/testing';
+import { createId } from '@aepkit/envelope';
 import { PREVIEW_DIGEST, SHOWN_IN } from '@aepkit/taxonomy/internal';
-import { buildEvent } from '@aepkit/testkit';
-import { afterAll, expect, it, onTestFinished, vi } from 'vitest';
+import { buildEvent, buildWire } from '@aepkit/testkit';
+import { afterAll, expect, it, onTestFinished } from 'vitest';
 
-import { serveProgramPreviews } from '../../../src/live/approvals/program-previews.js';
-import { HOOKS } from '../../../src/live/ingest/hook-principal.js';
 import { startLive } from '../support.js';
 
 const REAL = { prompt: 'Refund kim@example.com?' };
 const BODY = JSON.stringify({ salt: 'random', request: REAL });
+const PERSON: Principal = { name: 'kim', scopes: new Set(['control']), authenticated: true };
 
 const live = await startLive();
 afterAll(() => live.close());
@@ -31,6 +29,10 @@ async function ask(sender = 'local:agents') {
 
   return {
     exit: () => program.abort(),
+    check(caller: Principal, option = 'allow') {
+      const command = { session, subject: id, type: RESPOND, data: { answer: { option } } };
+      return live.host.hub.hiddenQuestions.check(buildWire({ ...command, seq: undefined }), caller);
+    },
     async offer(body: string, as: Caller = 'owner-file') {
       const init = { method: 'POST', body, headers: await live.authorize(as) };
       const url = `${live.url}${PREVIEW_PATH}?${query}`;
@@ -67,46 +69,14 @@ it('real text is taken only from local programs, and only for their own sessions
   expect(await (await ask()).offer(BODY, { scopes: ['emit'] })).toBe(404);
 });
 
-it.for([
-  ['allow', 'connection', true],
-  ['deny', 'connection', false],
-  ['maybe', 'connection', false],
-  ['allow', 'adapter', false],
-] as const)(
-  "%s by %s from someone who can't see the preview is refused: %s",
-  async ([option, via, isRefused]) => {
-    const options = ['allow', 'deny'].map((id) => ({ id, label: id }));
-    const members = { [SHOWN_IN]: 'preview', [PREVIEW_DIGEST]: digestPreview(BODY) };
-    const event = buildEvent({
-      type: 'attention.requested',
-      data: { kind: 'permission', options, ...members },
-    });
-    const history = { event: () => ({ event }), findSender: () => 'local:agents' };
-    const addPolicy = vi.fn<Hub['addPolicy']>();
-    const plugin = definePlugin({
-      name: 'previews',
-      setup(host) {
-        const previews = serveProgramPreviews(
-          { ...host, hub: { addPolicy } as never },
-          history as never,
-        );
-        return { stop: () => previews.close() };
-      },
-    });
-    await using endpoint = await startPlugins([plugin]);
-    const headers = await endpoint.authorize('owner-file');
-    const response = await fetch(endpoint.url + PREVIEW_PATH, {
-      method: 'POST',
-      body: BODY,
-      headers,
-    });
-
-    const data = { answer: { option } };
-    const command = { event: buildEvent({ type: RESPOND, subject: event.id, data }) } as WireEvent;
-    const principal = { ...HOOKS, ceiling: 'metadata' } as const;
-    const check = () => addPolicy.mock.lastCall?.[0].check?.([command], { principal, via });
-    if (isRefused) expect(check).toThrow(HubError);
-    else expect(check).not.toThrow();
-    await response.body?.cancel();
-  },
-);
+it('Allow is only routed for someone who can load the preview, while the program offers it', async () => {
+  const { offer, exit, read, check } = await ask();
+  expect(await check(PERSON)).toMatchObject({ code: 'unauthorized' });
+  await offer(BODY);
+  expect(await check(PERSON)).toBeUndefined();
+  expect(await check({ ...PERSON, ceiling: 'metadata' })).toMatchObject({ code: 'unauthorized' });
+  expect(await check({ ...PERSON, ceiling: 'metadata' }, 'deny')).toBeUndefined();
+  exit();
+  await expect.poll(() => read()).toEqual({ preview: null });
+  expect(await check(PERSON)).toMatchObject({ code: 'unauthorized' });
+});
