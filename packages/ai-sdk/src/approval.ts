@@ -50,8 +50,13 @@ export interface ApprovalOptions<
    * about one at a time, and none runs until all are decided. A call that needs approval is denied
    * at once if the endpoint has no WebSocket, and after 10 seconds if it's down.
    *
-   * Only the SDK's `tools` are known. If one calls another, it has to use that very object,
-   * unfrozen, and pass on the options that it got. Other calls by your own code aren't asked about.
+   * It also covers the calls of a subagent that one of your tools starts. With its own `observe`,
+   * the subagent asks in its own session about a tool with the same name or `execute`, and one
+   * Allow is enough for both. Without, it asks in this turn, and is denied once that has ended.
+   *
+   * Otherwise, only the objects in the SDK's `tools` are known, and that set has to be unfrozen if
+   * they're frozen. If a tool calls another, it has to pass on the options that it got. Other calls
+   * by your own code aren't asked about.
    *
    * In code mode, route calls with `experimental_toolCallers`, and each is judged like a direct
    * one. Raise the sandbox's `timeoutMs`, which withdraws a question after 30 seconds. The model's
@@ -83,7 +88,7 @@ export interface ApprovalRequest {
 export type Question = true | string | ToolQuestion;
 
 export type Status = Extract<ToolApprovalStatus, object>;
-type Verdict = Status | { readonly type: 'ask'; readonly question: Question };
+export type Verdict = Status | { readonly type: 'ask'; readonly question: Question };
 
 const STATUSES: readonly unknown[] = ['not-applicable', 'approved', 'denied', 'user-approval'];
 

@@ -1,59 +1,67 @@
-// A tool can call other tools, as in code mode, and no setting or hook of the SDK sees those calls.
-// So we wrap the app's tools. They work as before outside of a step that we guard, since the app
-// may also use them elsewhere.
+// A tool can call other tools, as in code mode or through a subagent, and no setting or hook of the
+// SDK sees those calls. So we wrap the app's tools. They work as before outside of a turn that we
+// guard, since the app may also use them elsewhere.
 import { own } from '@aepkit/utils';
-import type { Tool, ToolExecutionOptions, ToolSet } from 'ai';
+import type { ModelMessage, Tool, ToolExecutionOptions, ToolSet } from 'ai';
 
 import {
-  type ApprovalOptions,
   type ApprovalRequest,
   findLocalCaller,
-  judge,
   type LocalCaller,
   mayHoldBack,
 } from './approval.js';
-import type { Turn } from './turn.js';
-
-interface Guard {
-  readonly turn: Turn;
-  readonly options: ApprovalOptions;
-  readonly request: ApprovalRequest;
-}
+import { findRunningGuard, type Guard, type NestedCall, toDenialError } from './guard.js';
 
 type Execute = (input: unknown, options: ToolExecutionOptions<unknown>) => unknown;
+type OnInput = (options: ToolExecutionOptions<unknown>) => unknown;
 
-const wrapped = new WeakSet<LocalCaller | Execute>();
+const wrapped = new WeakSet<LocalCaller | Execute | OnInput>();
 /** The SDK binds a caller anew for each step, so a bound tool belongs to one turn. */
 const boundTools = new WeakSet<object>();
 /** By bound tool, and by the `messages` that a step's tools get. */
 const guards = new WeakMap<object, Guard>();
 
-/** Prepares tools for {@link guardNestedCalls}. */
-export function wrapTools(options: ApprovalOptions, tools: ToolSet | undefined): void {
-  for (const [toolName, tool] of Object.entries(tools ?? {})) {
+/** Prepares a turn's tools for its guard. */
+export function wrapTools({ rules, turn: { tools = {} } }: Guard): void {
+  for (const [toolName, given] of Object.entries(tools)) {
+    const isCopied = Object.isFrozen(given) && Reflect.set(tools, toolName, { ...given });
+    const tool = (isCopied ? tools[toolName] : given) as Tool;
     const caller = findLocalCaller(tool);
+    const isHeld = rules.some(({ options }) => mayHoldBack(options, { toolName }, tools));
     if (caller !== undefined) wrapCaller(caller);
-    else if (mayHoldBack(options, { toolName }, tools)) wrapExecute(tool as Tool);
+    else if (isHeld) wrapExecute(tool);
+    if (tool.execute !== undefined) watchSignal(tool);
   }
+}
+
+export function guardStep(guard: Guard, messages: ModelMessage[]): void {
+  guards.set(messages, guard);
 }
 
 /**
  * Holds the calls that a requested call will make to the same rules as the model's own. Returns
  * `false` if the SDK has given it tools in some way that we don't know.
  */
-export function guardNestedCalls(
-  turn: Turn,
-  options: ApprovalOptions,
-  request: ApprovalRequest,
-): boolean {
-  const { toolCall, tools, messages } = request;
-  const guard = { turn, options, request };
-  guards.set(messages, guard);
-  const declared = own(turn.tools, toolCall.toolName);
+export function guardNestedCalls(guard: Guard, request: ApprovalRequest): boolean {
+  const { toolCall, tools, ...context } = request;
+  if (guard.own !== undefined) guard.own.context = context;
+  const declared = own(guard.turn.tools, toolCall.toolName);
   const tool = own(tools, toolCall.toolName) as object;
   if (!boundTools.has(tool)) return tool === declared || findLocalCaller(declared) === undefined;
   guards.set(tool, guard);
   return true;
+}
+
+/** This is the only callback that shows us the app's `abortSignal` before a person is asked. */
+function watchSignal(tool: Tool): void {
+  const previous = tool.onInputAvailable as OnInput | undefined;
+  if (previous !== undefined && wrapped.has(previous)) return;
+  const onInput: OnInput = function (this: unknown, options) {
+    guards.get(options.messages)?.turn.follow(options.abortSignal);
+    return previous?.call(this, options);
+  };
+  wrapped.add(onInput);
+  Reflect.set(tool, 'onInputAvailable', onInput);
 }
 
 /** Covers the tools that the SDK hands to a caller, whatever options that calls them with. */
@@ -64,10 +72,11 @@ function wrapCaller(caller: LocalCaller): void {
     const bound = {};
     const guarded = Object.entries(tools).map(([name, tool]) => [
       name,
-      copyGuarded(name, tool as Tool, () => guards.get(bound)),
+      copyGuarded(name, tool as Tool, () => guards.get(bound) ?? findRunningGuard()),
     ]);
     boundTools.add(bound);
-    return Object.assign(bound, bind(Object.fromEntries(guarded) as ToolSet));
+    watchSignal(Object.assign(bound, bind(Object.fromEntries(guarded) as ToolSet)));
+    return bound as Tool;
   };
   wrapped.add(caller);
 }
@@ -79,14 +88,14 @@ function copyGuarded(toolName: string, tool: Tool, findGuard: () => Guard | unde
     const guard = findGuard();
     return guard === undefined
       ? run(input, options)
-      : runGuarded(guard, toolName, run, input, options);
+      : runGuarded(guard, { toolName, execute: tool.execute }, run, input, options);
   };
   // A sandbox refuses such a tool, since it can't ask. We can.
   const get = () => (findGuard() === undefined ? own(tool, 'needsApproval') : undefined);
   return Object.defineProperty({ ...tool, execute }, 'needsApproval', { get });
 }
 
-/** Covers a tool that the app has handed to another itself, if that passes its options on. */
+/** Covers a tool that a subagent has too, or that another calls with the options that it got. */
 function wrapExecute(tool: Tool): void {
   if (tool.execute === undefined || wrapped.has(tool.execute)) return;
   // Unlike a new function, a proxy leaves the spies in an app's tests intact.
@@ -94,39 +103,40 @@ function wrapExecute(tool: Tool): void {
     apply(target, self: unknown, args: Parameters<Execute>): unknown {
       const [input, options] = args;
       const run: Execute = (...given) => Reflect.apply(target, self, given);
-      const guard = guards.get(own(options, 'messages') as object);
+      const messages = own(options, 'messages') as object | undefined;
+      const guard = messages && (guards.get(messages) ?? findRunningGuard());
       if (guard === undefined) return run(...args);
-      const { turn } = guard;
-      const tools = Object.entries(turn.tools ?? {});
-      const names = tools.filter(([, each]) => each.execute === execute).map(([name]) => name);
-      const { toolCallId } = options;
-      const isCleared = names.some((toolName) => turn.isRunning({ toolCallId, toolName, input }));
-      const [name] = names;
-      return isCleared || name === undefined
+
+      options.abortSignal?.throwIfAborted();
+      return guard.turn.isRunning({ toolCallId: options.toolCallId, input }, execute)
         ? run(...args)
-        : runGuarded(guard, name, run, input, options);
+        : runGuarded(guard, { execute }, run, input, options);
     },
   });
   wrapped.add(execute);
-  // This leaves a frozen tool alone.
   Reflect.set(tool, 'execute', execute);
 }
 
 async function runGuarded(
-  { turn, options, request }: Guard,
-  toolName: string,
+  guard: Guard,
+  tool: Pick<NestedCall, 'toolName' | 'execute'>,
   run: Execute,
   ...args: Parameters<Execute>
 ): Promise<unknown> {
-  const [input, { toolCallId, abortSignal }] = args;
-  const toolCall = { toolCallId, toolName, input };
-  // The step's own tools lack any that are hidden from the model.
-  const verdict = await judge(options, { ...request, tools: turn.tools, toolCall });
+  const { turn } = guard;
+  const [input, { toolCallId, abortSignal, messages }] = args;
+  const execute = () => lastOutput(run(...args));
+  const { verdict, toolCall } = await guard.judge({ ...tool, toolCallId, input });
+  // A subagent may outlive the turn, and its harmless calls aren't the turn's to report.
+  const isDelegated = tool.toolName === undefined && guards.get(messages) !== guard;
+  const isHarmless = verdict.type !== 'ask' && verdict.type !== 'denied';
+  if (isHarmless && (isDelegated || toolCall.toolName === '')) return await execute();
+
   if (verdict.type === 'denied') turn.deny(toolCall);
   const status =
     verdict.type === 'ask' ? await turn.ask(toolCall, verdict.question, abortSignal) : verdict;
-  if (status.type === 'denied') throw new Error(status.reason ?? 'this call was denied');
-  return await turn.runNested(toolCall, () => lastOutput(run(...args)), abortSignal);
+  if (status.type === 'denied') throw toDenialError(status);
+  return await turn.runNested(toolCall, tool.execute, execute, abortSignal);
 }
 
 /** A tool that streams its progress ends with its result. */
