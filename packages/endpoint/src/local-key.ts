@@ -1,5 +1,7 @@
+import { resolve } from 'node:path';
+
 import type { Access } from '@aepkit/access';
-import { createSecret, isLocal, isLoopbackHost } from '@aepkit/access/internal';
+import { createSecret, isLocal } from '@aepkit/access/internal';
 import { createKeyProof, KEY_PROOF_PATH, writeLocalKey } from '@aepkit/access/internal/local-key';
 import { localUrl, removeOwnerToken } from '@aepkit/access/internal/owner-token';
 import { honoRequestInfo } from '@aepkit/binding';
@@ -24,11 +26,12 @@ export class LocalKey {
   }
 
   /** Never throws, since a container may have no home folder that it can write to. */
-  publish(boundUrl: string, log: Logger['warn']): void {
+  publish(boundUrl: string, tokenPath: string | undefined, log: Logger['warn']): void {
     const url = localUrl(boundUrl);
-    if (!isLoopbackHost(URL.parse(url)?.hostname ?? '')) return;
     try {
-      this.#file = writeLocalKey(stateFolder(), { url, token: this.#token, pid: process.pid });
+      const tokenFile = tokenPath === undefined ? null : resolve(tokenPath);
+      const key = { url, token: this.#token, pid: process.pid, tokenFile };
+      this.#file = writeLocalKey(stateFolder(), key);
     } catch (error) {
       log(
         { reason: errorMessage(error) },
