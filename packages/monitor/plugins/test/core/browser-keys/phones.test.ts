@@ -163,6 +163,17 @@ it('a code for a phone works only at the public address, for ten minutes, and en
   expect(await use(late)).toBe(403);
 });
 
+it("a new code for a phone ends the previous one, but no browser's link or other token's code", async () => {
+  const { endpoint, createLink } = await start();
+  const use = async (link: string, origin = ORIGIN) =>
+    (await createBrowser(endpoint.url, codeIn(link), origin)).status;
+  const { body } = await endpoint.call<{ path: string }>('POST /api/browser-keys/codes');
+  const [previous, latest] = [await createLink(), await createLink()];
+  const guest = await createLink(await endpoint.authorize({ scopes: ['observe'] }));
+  expect([await use(previous), await use(latest), await use(guest)]).toEqual([403, 201, 201]);
+  expect(await use(endpoint.url + body.path, endpoint.url)).toBe(201);
+});
+
 it("only a phone gets the page's service worker, and a local worker at that path counts as foreign", async () => {
   const { endpoint, read, phone } = await start();
   async function load(path: string, more: Headers): Promise<string> {

@@ -9,10 +9,13 @@ import { ownerTokenFile } from '@aepkit/history/storage/data-folder';
 import { stateFile } from '@aepkit/plugin/internal/state-files';
 import { reservePort, tempDir } from '@aepkit/testkit';
 import { callApi as call, codeIn, createBrowser } from '@aepkit/testkit/browser-keys';
-import { expect, it, onTestFinished } from 'vitest';
+import { fakeClock } from '@aepkit/testkit/fake-clock';
+import { expect, it, onTestFinished, vi } from 'vitest';
 
 import { auditPlugin, browserKeysPlugin, pageAddress } from '../../../../src/core/index.js';
 import { startHistory } from '../../../core/support.js';
+
+const PHONE_ORIGIN = 'https://laptop.example';
 
 function startMonitor(settings: Record<string, unknown>): Promise<TestEndpoint> {
   return startHistory(settings, [browserKeysPlugin]);
@@ -106,21 +109,32 @@ it('a browser has the rights of the token that let it in, while the monitor know
   await second.close();
 });
 
-it('a start on another port and without its address unpairs nobody', async () => {
+it.each([
+  ['with its address keeps a phone', [PHONE_ORIGIN], 60_000, true],
+  ['without its address keeps a phone for a moment', [], 2000, true],
+  ['without its address unpairs a phone after a minute', [], 60_000, false],
+])('a start on another port %s, and keeps a local browser', async (_, urls, ms, isKept) => {
   await using dir = await tempDir();
-  const origin = 'https://laptop.example';
-  const settings = { port: await reservePort(), data: dir.path, 'public-url': [origin] };
+  const settings = { port: await reservePort(), data: dir.path, 'public-url': [PHONE_ORIGIN] };
   const first = await startMonitor(settings);
   const pair = async (page: string) =>
     createBrowser(first.url, await codeOf(first.url, await ownerOf(dir.path)), page);
-  const [desk, phone] = [await pair(first.url), await pair(origin)];
+  const [desk, phone] = [await pair(first.url), await pair(PHONE_ORIGIN)];
   expect(phone.status).toBe(201);
   await first.close();
-  await (await startMonitor({ port: await reservePort(), data: dir.path })).close();
+
+  const port = await reservePort();
+  const clock = fakeClock();
+  const second = await startMonitor({ port, data: dir.path, 'public-url': urls });
+  await clock.advance(ms);
+  await second.close();
+  await clock.advance(60_000);
+  vi.useRealTimers();
 
   await using last = await startMonitor(settings);
   const { body } = await last.call('GET /api/browser-keys');
-  expect(body).toMatchObject({ browserKeys: [{ id: desk.id }, { id: phone.id }] });
+  const kept = isKept ? [desk, phone] : [desk];
+  expect(body).toMatchObject({ browserKeys: kept.map(({ id }) => ({ id })) });
 });
 
 it('neither a stranger on the network nor a guest with many browsers can sign the owner out', async () => {
