@@ -8,6 +8,7 @@ import { isPairingDeferred } from '../data/browser-key.js';
 import { needsPairing } from '../data/live.js';
 import { Interrupted } from '../launch/entry.js';
 import { currentUrl, IS_DEMO } from '../lib/route.js';
+import { Pairing } from '../pairing/pairing.js';
 import { Banners } from '../shell/banners.js';
 import { overlay, showOverlay } from '../shell/overlays.js';
 import { Announcements } from '../ui/announce.js';
@@ -31,7 +32,6 @@ const VIEWS: Readonly<Record<Section['path'], ComponentType>> = {
 };
 const SessionPage = lazy(async () => (await import('../views/session/session.js')).SessionPage);
 const Welcome = lazy(async () => (await import('../views/welcome/welcome.js')).Welcome);
-const Pairing = lazy(async () => (await import('../pairing/pairing.js')).Pairing);
 const OVERLAYS = {
   palette: lazy(async () => (await import('./palette.js')).Palette),
   keys: lazy(async () => (await import('./keys-dialog.js')).KeysDialog),

@@ -52,11 +52,8 @@ export const minute = computed(() => now.value - (now.value % MINUTE_MS));
 export const deletions = signal(0);
 /** The error response from the last attempt to list sessions, such as during a history upgrade. */
 export const listError = signal<ApiError | undefined>(undefined);
-/** Whether the monitor refuses to show anything until this browser is paired. */
-export const needsPairing = computed(() => {
-  const status = listError.value?.status;
-  return status === 401 || (status === 403 && !isPaired());
-});
+/** Whether the monitor has refused this browser. Only a successful load resets it. */
+export const needsPairing = signal(false);
 /** Whether the monitor now serves a different version of the page. */
 export const isOutdated = signal(false);
 
@@ -110,6 +107,7 @@ const REQUESTS_PER_PAGE = 200;
 const MAX_SETTLED = 20;
 /** The page limit for both sessions and open requests, which are loaded newest first. */
 const MAX_PAGES = 25;
+const ADDRESS_ERRORS = ['proxied-without-token', 'origin-not-allowed'];
 
 /** The revision of the last applied change, which is where the stream resumes. */
 export let appliedRevision = 0;
@@ -149,6 +147,7 @@ export async function loadAll(): Promise<void> {
   agents.value = new Map(agentList.agents.map((each) => [each.agent, each]));
   lostCalls.value = agentList.lost;
   listError.value = undefined;
+  needsPairing.value = false;
   setSessions(list, []);
   hasLoaded.value = true;
 
@@ -176,12 +175,25 @@ async function fetchSessions(pages: number, before?: string): Promise<SessionLis
   });
   const page = await loading.catch((error: unknown) => {
     listError.value = asErrorResponse(error);
+    if (isRefusal(listError.value)) signOut();
     throw error;
   });
   if (pages === 1 || page.next === undefined) return page;
   const older = await fetchSessions(pages - 1, page.next);
   // Keep the first page's revision, so the stream replays any changes made while paging.
   return { ...page, sessions: [...page.sessions, ...older.sessions], next: older.next };
+}
+
+/** Once its address is removed, a phone is refused as a stranger (403) or as misdirected (421). */
+function isRefusal(error: ApiError | undefined): boolean {
+  if (error?.status === 403) return !isPaired() || ADDRESS_ERRORS.includes(error.code);
+  return error?.status === 401 || error?.status === 421;
+}
+
+function signOut(): void {
+  needsPairing.value = true;
+  sessions.value = new Map();
+  openRequests.value = [];
 }
 
 /** Applies an update, and reloads the requests if they may be affected. Never rejects. */

@@ -11,6 +11,7 @@ import {
   type Connection,
   connection,
   loadAll,
+  needsPairing,
   tick,
 } from './live.js';
 import { preferences } from './preferences.js';
@@ -118,6 +119,8 @@ async function readForAllTabs(
       // Every failure is handled the same way: report it below, back off and reconnect.
     }
     if (isStopped()) return;
+    // The other tabs are then refused too.
+    if (needsPairing.value) tabs.postMessage({ reload: true });
 
     const retryMs = backoffMs(failures, BACKOFF);
     const since = connection.value.live ? Date.now() : connection.value.since;

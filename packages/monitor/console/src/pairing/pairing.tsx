@@ -5,12 +5,14 @@ import { useState } from 'preact/hooks';
 import { aep } from '../data/aep-command.js';
 import { isPairingDeferred, pairingError } from '../data/browser-key.js';
 import { Logo } from '../shell/logo.js';
+import { usePageTitle } from '../shell/page.js';
 import { TryDemo } from '../shell/try-demo.js';
 import { withValues } from '../ui/action.js';
 import { Button, CopyButton } from '../ui/button.js';
 
-/** The screen that tells an unpaired browser how to pair. */
+/** Tells an unpaired browser how to pair. It's not lazy, since a refused phone can't load it. */
 export function Pairing() {
+  usePageTitle('');
   return (
     <main class="pairing">
       <Logo />

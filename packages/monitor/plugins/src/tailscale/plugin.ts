@@ -5,11 +5,14 @@ import { definePlugin, RouteError } from '@aepkit/plugin';
 import { type Finding, ok, warning } from '@aepkit/plugin/doctor';
 import { SETTINGS } from '@aepkit/plugin/internal';
 import { readState } from '@aepkit/plugin/internal/state-files';
-import { serial } from '@aepkit/utils';
+import { delay, serial, systemTimers } from '@aepkit/utils';
 
 import { API } from '../core/index.js';
 import { findFreeUrl, isInstalled, isServed, serve, TailscaleError } from './tailscale.js';
 import { closeTunnel, TUNNEL } from './tunnel-file.js';
+
+/** An open page loses its stream within a second, and learns why when it reconnects. */
+const SIGN_OUT_MS = 3000;
 
 /** Serves the monitor on its owner's tailnet, controlled through `/api/tailscale`. */
 export const tailscalePlugin = definePlugin({
@@ -30,11 +33,12 @@ export const tailscalePlugin = definePlugin({
       await settings.change({ 'public-url': urls.length === 0 ? null : urls });
     }
 
-    async function close(): Promise<void> {
+    async function close(graceMs = 0): Promise<void> {
       const tunnel = tunnelState.value;
       if (tunnel === undefined) return;
       // Once the setting is gone, the monitor rejects the tunnel even if closing it fails.
       await replaceUrl(tunnel.url);
+      await delay(systemTimers, graceMs);
       await closeTunnel(tunnel);
       await tunnelState.save(undefined);
     }
@@ -66,7 +70,9 @@ export const tailscalePlugin = definePlugin({
 
     api(ROUTES['GET /api/tailscale'], getStatus);
     api(ROUTES['PUT /api/tailscale'], () => enqueue(open).then(getStatus, rethrowAsRouteError));
-    api(ROUTES['DELETE /api/tailscale'], () => enqueue(close).then(getStatus, rethrowAsRouteError));
+    api(ROUTES['DELETE /api/tailscale'], () =>
+      enqueue(() => close(SIGN_OUT_MS)).then(getStatus, rethrowAsRouteError),
+    );
 
     return {
       start(url) {
