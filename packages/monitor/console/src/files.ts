@@ -25,6 +25,8 @@ export async function renderSessionHtml(
 ): Promise<string> {
   // Vite bundles this module from export/document.tsx, along with its dependencies.
   const url = new URL('../dist/export/document.mjs', import.meta.url).href;
-  const { renderDocument } = (await import(url)) as { renderDocument: typeof renderSessionHtml };
-  return renderDocument(client, selection);
+  const { renderDocument } = (await import(url)) as {
+    renderDocument: (...args: Parameters<typeof renderSessionHtml>) => Promise<{ html: string }>;
+  };
+  return (await renderDocument(client, selection)).html;
 }

@@ -30,18 +30,19 @@ import styles from './styles.css?inline';
 /** Defense in depth: even if an agent injected HTML, it couldn't run or load anything. */
 const POLICY = "default-src 'none'; style-src 'unsafe-inline'; base-uri 'none'; form-action 'none'";
 
-/** Loads a session, or one of its turns, and renders it as an HTML document. */
+/** Renders a session, or one of its turns, as HTML. Its `name` is redacted like the rest. */
 export async function renderDocument(
   client: Pick<Client, 'call'>,
   selection: { readonly sessionId: number; readonly turn?: number | undefined },
-): Promise<string> {
+): Promise<{ readonly name: string; readonly html: string }> {
   const content = await client.call('GET /api/sessions/{sessionId}/document', selection);
   // A data folder doesn't list the agents.
   const { agents } = await client.call('GET /api/agents').catch(() => ({ agents: [] }));
-  const { agent } = content.session;
+  const { agent, name } = content.session;
   const title = agents.find((each) => each.agent === agent)?.title ?? agent;
   await loadGrammars();
-  return `<!doctype html>\n${renderToString(<Document {...content} agent={title} />)}\n`;
+  const html = `<!doctype html>\n${renderToString(<Document {...content} agent={title} />)}\n`;
+  return { name, html };
 }
 
 function Document({ session, agent, parts, isCut, changes }: SessionDocument & { agent: string }) {

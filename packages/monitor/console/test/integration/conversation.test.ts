@@ -165,6 +165,21 @@ it('the saved HTML file has the whole session, and loads and runs nothing', asyn
   }
 });
 
+it('the saved HTML file is named after the title, without its secret', async ({
+  monitor,
+  open,
+  page,
+}) => {
+  const secret = `ghp_${'a1B2'.repeat(9)}`;
+  await monitor.api.call('PUT /api/settings', { body: { capture: 'full' } });
+  await monitor.send('leak', 'run.started', { prompt: `Push with ${secret}` }, { capture: 'full' });
+  await open(`/s/${await monitor.idOf('leak')}`);
+  await page.getByText(secret).first().waitFor();
+  const saved = page.waitForEvent('download');
+  await choose(page, 'Export as HTML');
+  expect((await saved).suggestedFilename()).toBe('Push-with.html');
+});
+
 it('a hit in the middle of a long output opens on its word', async ({ monitor, open, page }) => {
   const stdout = `${'log\n'.repeat(1500)}an ocelot\n${'log\n'.repeat(1500)}`;
   const steps = [...call('Bash', { command: 'make' }, { stdout }), say('Built.\n\n'.repeat(50))];

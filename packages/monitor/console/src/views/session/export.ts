@@ -7,10 +7,10 @@ export async function fetchMarkdown({ sessionId }: Session): Promise<string> {
   return markdown ?? '';
 }
 
-export async function exportAsHtml({ sessionId, name }: Session): Promise<void> {
+export async function exportAsHtml({ sessionId }: Session): Promise<void> {
   const { renderDocument } = await import('../../export/document.js');
-  const file = `${name.replace(/[^\p{L}\p{N}]+/gu, '-')}.html`;
-  download(file, 'text/html', await renderDocument(api, { sessionId }));
+  const { name, html } = await renderDocument(api, { sessionId });
+  download(`${name.replace(/[^\p{L}\p{N}]+/gu, '-')}.html`, 'text/html', html);
 }
 
 export async function exportAsMarkdown(sessions: readonly Session[]): Promise<void> {
