@@ -225,7 +225,7 @@ export function SettingField({
     event.preventDefault();
     if (draft === undefined) return;
     saving.save(() => {
-      lastSave.current = saveSettings({ [setting]: parseValue(draft, state) })
+      lastSave.current = saveSettings({ [setting]: toText(draft, state) })
         .catch((error: unknown) => {
           // A refused value would look as if it applied.
           if (asErrorResponse(error) !== undefined) setDraft(undefined);
@@ -267,14 +267,10 @@ function formatValue({ value }: SettingState): string {
   return value !== null && typeof value === 'object' ? value.join(', ') : String(value ?? '');
 }
 
-/** Passes invalid numbers through as text, so that the monitor reports the validation error. */
-function parseValue(draft: string, { value, unit = '' }: SettingState): SettingState['value'] {
+/** Only drops a number's unit. The monitor parses the text, by the same rule as a flag's. */
+function toText(draft: string, { unit = '' }: SettingState): string | null {
   const text = draft.trim();
-  if (text === '') return null;
-  if (Array.isArray(value)) return text.split(',').map((item) => item.trim());
-  if (typeof value !== 'number') return text;
-  const [, digits, suffix = ''] = /^([\d.]+)\s*([a-z]+)$/.exec(text.toLowerCase()) ?? [];
-  const hasUnit = [suffix, `${suffix}s`].includes(unit.toLowerCase()) && suffix.length > 1;
-  const number = Number(hasUnit ? digits : text);
-  return Number.isFinite(number) ? number : text;
+  const [, digits = '', suffix = ''] = /^(\d+)\s*([a-z]{2,})$/.exec(text.toLowerCase()) ?? [];
+  if (suffix !== '' && [suffix, `${suffix}s`].includes(unit.toLowerCase())) return digits;
+  return text === '' ? null : text;
 }

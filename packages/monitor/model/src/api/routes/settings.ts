@@ -39,7 +39,7 @@ export const SETTING_ROUTES = routeTable(
   defineRoute('PUT /api/settings', {
     summary:
       'writes settings into the settings file, such as `{"capture":"redacted"}`. ' +
-      'Null removes one. Changes take effect immediately',
+      'Text is parsed like a flag, and null removes a setting. Changes take effect immediately',
     scope: 'owner',
     body: record(Type.String(), VALUE),
     invalidBodyCode: 'invalid-setting',

@@ -4,6 +4,8 @@ import { type EditableSetting, SETTINGS } from '@aepkit/plugin/internal';
 
 import { API } from '../api/index.js';
 
+type Value = SettingState['value'];
+
 /** User-facing errors. They're matched by name, since a plugin may bundle its own classes. */
 const SETTING_ERRORS = ['ConfigError', 'AccessConfigError', 'EndpointError'];
 
@@ -22,7 +24,12 @@ export const settingsPlugin = definePlugin({
 
     api(ROUTES['GET /api/settings'], list);
     api(ROUTES['PUT /api/settings'], async ({ body }) => {
-      await settings.change(body).catch((error: unknown) => {
+      const changes = { ...body };
+      for (const { key, setting } of settings.editable()) {
+        const text = changes[key];
+        if (typeof text === 'string') changes[key] = (setting.parseText(text) ?? text) as Value;
+      }
+      await settings.change(changes).catch((error: unknown) => {
         throw toRouteError(error);
       });
       return list();

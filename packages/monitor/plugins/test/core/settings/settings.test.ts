@@ -67,6 +67,12 @@ it('writes and applies several settings, and null restores the default of only o
   expect(await readConfig()).toBe('# My lamp\nwarmth = 3\n');
 });
 
+it('reads text as a flag would, by the type of its setting', async () => {
+  const { put, readConfig } = await start();
+  await put({ brightness: '20', password: '007' });
+  expect(await readConfig()).toBe('# My lamp\nbrightness = 20\npassword = "007"\n');
+});
+
 it('keeps both of two changes that cross', async () => {
   const { get, put } = await start();
   await Promise.all([put({ brightness: 2 }), put({ warmth: 3 })]);
@@ -103,6 +109,10 @@ it.each<[Caller, number]>([
 it.each([
   [{ brightness: 101 }, 400, 'invalid-setting'],
   [{ brightness: 'bright' }, 400, 'invalid-setting'],
+  [{ brightness: '1.000' }, 400, 'invalid-setting'],
+  [{ brightness: '1,000' }, 400, 'invalid-setting'],
+  [{ brightness: '1e1' }, 400, 'invalid-setting'],
+  [{ brightness: '0x10' }, 400, 'invalid-setting'],
   [{ unknown: 1 }, 400, 'invalid-setting'],
   [{ voltage: 110 }, 400, 'invalid-setting'],
   [{ plugins: ['./evil.js'] }, 400, 'invalid-setting'],
