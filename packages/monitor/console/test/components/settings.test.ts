@@ -124,21 +124,21 @@ describe('switches and fields', () => {
       await type(label, '5');
       expect(saved).toEqual([]);
       await leaveField();
-      expect(saved).toEqual([{ [key]: 5 }]);
+      expect(saved).toEqual([{ [key]: '5' }]);
       expect(pageText()).toContain('Saved');
     },
   );
 
   it.for([
-    [1, ' 2.5 ', 2.5],
-    [1, '0', 0],
+    [1, ' 1.000 ', '1.000'],
+    [1, '0', '0'],
     [1, 'soon', 'soon'],
-    [1, '90 days', 90],
-    [1, '1 Day', 1],
+    [1, '90 days', '90'],
+    [1, '1 Day', '1'],
     [1, '3 months', '3 months'],
     [1, ' ', null],
     ['text', '007', '007'],
-    [['a'], 'a, b', ['a', 'b']],
+    [['a'], 'a, b', 'a, b'],
   ] as const)(
     'a field with %j saves the input "%s" as %j',
     async ([value, input, expected], { monitor }) => {
@@ -263,7 +263,7 @@ describe('the history', () => {
     await click('Delete old sessions…');
     expect(pageText()).toContain('older than 3 days, and the oldest sessions beyond 100 MB');
     await click('Delete');
-    expect(monitor.writes).toEqual([['POST /api/prune', undefined]]);
+    expect(monitor.writes).toEqual([['POST /api/prune', { keepDays: 3, keepMb: 100 }]]);
     expect(pageText()).toContain('Deleted 2 sessions.');
   });
 

@@ -145,6 +145,35 @@ it('a field says what is wrong with a value, and saves a right one', async ({
   expect(await readFile(home.file('config.toml'), 'utf8')).toBe('keep-days = 90\n');
 });
 
+it('a number field refuses 1.000, which some write for a thousand', async ({ open, page }) => {
+  await open('/settings?tab=privacy');
+  await page.getByLabel('Keep at most').fill('1.000');
+  await page.keyboard.press('Enter');
+  await page.getByRole('alert').waitFor();
+  expect(await page.getByLabel('Keep at most').inputValue()).toBe('');
+});
+
+it('old sessions are deleted only by the limits that the question showed', async ({
+  monitor,
+  open,
+  page,
+}) => {
+  const keep = (days: number) =>
+    monitor.api.call('PUT /api/settings', { body: { 'keep-days': days } });
+  await keep(90);
+  await open('/settings?tab=privacy');
+  await button(page, 'Delete old sessions…').click();
+  await page.getByText('older than 90 days').waitFor();
+  await keep(20);
+  await button(page, 'Delete').click();
+  await page.getByRole('alert').waitFor();
+
+  await button(page, 'Delete old sessions…').click();
+  await page.getByText('older than 20 days').waitFor();
+  await button(page, 'Delete').click();
+  await page.getByText('Deleted 0 sessions.').waitFor();
+});
+
 it('a person turns answers for Qwen Code on and off', async ({ home, open, page }) => {
   const readHooks = () => readFile(home.file('.qwen/settings.json'), 'utf8');
   await mkdir(home.file('.qwen'));

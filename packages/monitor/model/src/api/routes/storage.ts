@@ -46,6 +46,8 @@ export const STORAGE_ROUTES = routeTable(
     scope: 'owner',
     parameters: {
       trustClock: Type.Boolean({ description: 'confirms the date after it has jumped' }),
+      keepDays: integer('deletes nothing unless `keep-days` has this value'),
+      keepMb: integer('deletes nothing unless `keep-mb` has this value'),
     },
     response: DELETED,
   }),

@@ -45,6 +45,8 @@
  * - `events-missing` (409): an uplink has to go back to the offset that `GET /api/uplinks/{id}`
  *   returns.
  * - `no-limit` (409): there is no limit to delete by. Set `keep-days` or `keep-mb`.
+ * - `limits-changed` (409): `keep-days` or `keep-mb` isn't what the request expected, so nothing
+ *   was deleted.
  * - `import-running` (409): another import is running. Wait for it to end, or stop it.
  * - `setting-fixed` (409): one of the monitor's flags or variables decides this setting.
  * - `setting-not-applied` (409): the settings file is invalid or can't be written, or a plugin
@@ -114,6 +116,7 @@ export type ApiErrorCode =
   | 'session-taken'
   | 'events-missing'
   | 'no-limit'
+  | 'limits-changed'
   | 'import-running'
   | 'setting-fixed'
   | 'setting-not-applied'

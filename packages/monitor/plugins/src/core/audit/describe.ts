@@ -14,8 +14,7 @@ const DESCRIPTIONS: { readonly [Name in keyof Routes]?: Describe<Name> } = {
   'POST /api/browser-keys': ({ body }, { id }) => `Added the browser key of ${body.name} (${id})`,
   'DELETE /api/browser-keys/{id}': ({ id }) => `Removed the browser key ${id}`,
   'POST /api/delete': (_input, { sessions }) => `Deleted ${formatCount(sessions, 'session')}`,
-  'POST /api/prune': (_input, { sessions }) =>
-    `Deleted ${formatCount(sessions, 'session')} by age or size`,
+  'POST /api/prune': (_input, deleted) => describePrune(deleted),
   'DELETE /api/notices/{id}': ({ id }) => `Dismissed the notice ${id}`,
   'PUT /api/settings': ({ body }, { settings }) => {
     const changes = Object.entries(body).map(([key, value]) => {
@@ -52,6 +51,11 @@ const DESCRIPTIONS: { readonly [Name in keyof Routes]?: Describe<Name> } = {
     return results.length === 0 ? 'Found no channel to test' : 'Sent a test notification';
   },
 };
+
+export function describePrune({ sessions, events }: Output<'POST /api/prune'>): string {
+  const counts = `${formatCount(sessions, 'session')} (${formatCount(events, 'Event')})`;
+  return `Deleted ${counts} by age or size`;
+}
 
 /** Describes a call for the audit log, or returns undefined if it shouldn't be logged. */
 export function describeCall({ contract, input, result }: ApiCall): string | undefined {

@@ -7,6 +7,8 @@ import { serial } from '@aepkit/utils';
 import { freeBytes } from '@aepkit/utils/files';
 
 import { API } from '../api/index.js';
+import { describePrune } from '../audit/describe.js';
+import { appendAudit } from '../audit/log.js';
 import { DAY_MS } from '../history/days.js';
 import { forgetDeleted } from '../history/deletion-routes.js';
 import { readClock, readLastUse } from './clock.js';
@@ -65,8 +67,11 @@ export const retentionPlugin = definePlugin({
     const inOrder = serial();
 
     /** Returns the expiry cutoff, or undefined if there is no age limit. */
-    async function computeCutoff({ isConfirmed = false } = {}): Promise<number | undefined> {
-      const keepMs = days === 0 ? Infinity : days * DAY_MS;
+    async function computeCutoff(
+      keepDays: number,
+      isConfirmed = false,
+    ): Promise<number | undefined> {
+      const keepMs = keepDays === 0 ? Infinity : keepDays * DAY_MS;
       const { now, trusted, hasJumped } = await readClock(history, {
         keepMs,
         lastUse,
@@ -81,20 +86,23 @@ export const retentionPlugin = definePlugin({
             'If the date is right and you want to delete them now, run: aep history prune --trust-clock',
         });
       }
-      return days === 0 ? undefined : trusted - keepMs;
+      return keepDays === 0 ? undefined : trusted - keepMs;
     }
 
-    async function prune({ isConfirmed = false } = {}): Promise<Deleted> {
+    /** Takes the limits as arguments, since the settings can change while it waits. */
+    async function prune(keepDays: number, keepMb: number, isConfirmed = false): Promise<Deleted> {
       // A full disk keeps the clock from being saved, but that's when `keep-mb` is needed most.
-      const before = await inOrder(() => computeCutoff({ isConfirmed })).catch((error: unknown) => {
-        if (megabytes === 0) throw error;
-        return undefined;
-      });
+      const before = await inOrder(() => computeCutoff(keepDays, isConfirmed)).catch(
+        (error: unknown) => {
+          if (keepMb === 0) throw error;
+          return undefined;
+        },
+      );
       const offsets = await Promise.all(offsetReaders.map((read) => read()));
       const deleted = await history.prune({
         keepAfter: offsets.length === 0 ? undefined : Math.min(...offsets),
         before,
-        maxBytes: megabytes === 0 ? undefined : megabytes * MB,
+        maxBytes: keepMb === 0 ? undefined : keepMb * MB,
       });
       if (deleted.events > 0) {
         logger.info({ ...deleted }, 'deleted old sessions under the retention settings');
@@ -103,9 +111,18 @@ export const retentionPlugin = definePlugin({
       return deleted;
     }
 
+    async function expire(): Promise<void> {
+      const deleted = await prune(days, megabytes);
+      if (deleted.events === 0) return;
+      const entry = { outcome: 'done', by: 'the monitor', text: describePrune(deleted) } as const;
+      await appendAudit(data, entry).catch((err: unknown) => {
+        logger.error({ ...entry, err }, 'cannot write the audit log');
+      });
+    }
+
     /** The clock is read even without a limit, since one can be set at any time. */
     function tick(): void {
-      const task = hasLimit() ? prune() : inOrder(() => computeCutoff());
+      const task = hasLimit() ? expire() : inOrder(() => computeCutoff(days));
       task.catch((error: unknown) => logger.warn({ err: error }, 'old sessions cannot be deleted'));
     }
 
@@ -123,8 +140,12 @@ export const retentionPlugin = definePlugin({
       const { databaseBytes, walBytes, sessions, events } = await history.stats();
       return { bytes: databaseBytes + walBytes, sessions, events };
     });
-    api(ROUTES['POST /api/prune'], async ({ trustClock }) => {
-      if (hasLimit()) return await prune({ isConfirmed: trustClock === true });
+    api(ROUTES['POST /api/prune'], async ({ trustClock, keepDays = days, keepMb = megabytes }) => {
+      if (keepDays !== days || keepMb !== megabytes) {
+        const detail = 'the limits have changed, so nothing was deleted. Check them, and try again';
+        throw new RouteError(409, 'limits-changed', detail);
+      }
+      if (hasLimit()) return await prune(keepDays, keepMb, trustClock);
       throw new RouteError(409, 'no-limit', 'no limit is set. Set `keep-days` or `keep-mb`');
     });
 

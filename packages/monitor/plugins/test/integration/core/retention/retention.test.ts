@@ -8,6 +8,7 @@ import { buildWire, tempDir, watchLogger } from '@aepkit/testkit';
 import { replaceBuiltins } from '@aepkit/testkit/system';
 import { expect, it, onTestFinished, vi } from 'vitest';
 
+import { readAudit } from '../../../../src/core/audit/log.js';
 import { apiPlugin, askData, retentionPlugin } from '../../../../src/core/index.js';
 import { ndjson, post, startHistory } from '../../../core/support.js';
 
@@ -40,6 +41,31 @@ it('a new limit needs no restart, and deletes nothing before it is applied', asy
   await monitor.configure({ 'keep-days': 1 });
   expect((await monitor.call('GET /api/storage')).body).toMatchObject({ sessions: 1 });
   expect((await monitor.call('POST /api/prune')).body).toMatchObject({ sessions: 1 });
+});
+
+it('deletes nothing if the limits that the caller expects are no longer the settings', async () => {
+  await using monitor = await startRetention({});
+  await postLongAgo(monitor.url, [buildWire()]);
+  await monitor.configure({ 'keep-days': 20 });
+  const prune = async (query: string) => (await monitor.call(`POST /api/prune?${query}`)).body;
+  for (const query of ['keepDays=90&keepMb=0', 'keepDays=20&keepMb=5', 'keepDays=0']) {
+    expect(await prune(query)).toMatchObject({ error: 'limits-changed' });
+  }
+  expect(await prune('keepDays=20&keepMb=0')).toMatchObject({ sessions: 1 });
+});
+
+it('an expiry leaves an entry in the audit log, unless it deleted nothing', async () => {
+  await using dir = await tempDir();
+  const first = await startRetention({ data: dir.path, 'keep-days': 1 });
+  await postLongAgo(first.url, [buildWire({ session: 'old' })]);
+  await post(first.url, ndjson([buildWire({ session: 'new' })]));
+  await first.close();
+  expect(await readAudit(dir.path)).toEqual([]);
+
+  await using _second = await startRetention({ data: dir.path, 'keep-days': 1 });
+  await expect
+    .poll(() => readAudit(dir.path))
+    .toMatchObject([{ by: 'the monitor', text: expect.stringContaining('1 session') as string }]);
 });
 
 it('a start that fails deletes no sessions', async () => {
