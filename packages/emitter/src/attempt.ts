@@ -10,7 +10,9 @@ const HEARTBEAT_MS = 500;
 export class Attempt {
   readonly done: Promise<void>;
   readonly #controller = new AbortController();
+  readonly #startedAt = performance.now();
   #heartbeats = 0;
+  #cancelExpiry: (() => void) | undefined;
   #stopHeartbeat: (() => void) | undefined;
 
   /** Defers `send` to a microtask, so that Events emitted synchronously go out together. */
@@ -18,15 +20,26 @@ export class Attempt {
     this.#beat();
     this.done = Promise.resolve(this)
       .then(send)
-      .finally(() => this.#stopHeartbeat?.());
+      .finally(() => this.#stopTimers());
   }
 
   get signal(): AbortSignal {
     return this.#controller.signal;
   }
 
+  get ageMs(): number {
+    return performance.now() - this.#startedAt;
+  }
+
+  /** Calls `onExpiry` if it's still in flight at that age. Replaces any earlier call. */
+  expireAt(ageMs: number, onExpiry: () => void): void {
+    this.#cancelExpiry?.();
+    const leftMs = Math.max(0, Math.ceil(ageMs - this.ageMs));
+    this.#cancelExpiry = after(backgroundTimers, leftMs, onExpiry);
+  }
+
   abort(): void {
-    this.#stopHeartbeat?.();
+    this.#stopTimers();
     // A Worker may throw on touching another request's signal.
     ignoreErrors(() => this.#controller.abort());
   }
@@ -37,6 +50,11 @@ export class Attempt {
     const progressed = progress.then(() => true);
     const hasProgressed = await within(systemTimers, 2 * HEARTBEAT_MS, progressed, signal);
     return hasProgressed === undefined && !signal.aborted && this.#heartbeats === heartbeatsBefore;
+  }
+
+  #stopTimers(): void {
+    this.#stopHeartbeat?.();
+    this.#cancelExpiry?.();
   }
 
   #beat(): void {

@@ -3,7 +3,8 @@ import type { TransportIssue } from './transport.js';
 export interface FlushOptions {
   /**
    * How long to wait in milliseconds, or `Infinity`. After that, `close` gives up on the Events
-   * that are left. `flush` leaves them to be sent, but the exit doesn't wait for a backoff.
+   * that are left. `flush` leaves them to be sent, but they no longer hold up the exit: a request
+   * is then retried later if it takes over a second, and twice as long as the one before.
    *
    * @defaultValue 5_000 for `flush`. `close` waits until 5 seconds pass without progress, or the
    * endpoint refuses the token or asks for a longer pause

@@ -11,11 +11,16 @@ import {
 } from '@aepkit/utils';
 
 import { createEmitter, type Emitter } from './emitter.js';
-import { discoverLocalMonitor, hasFoundLocalMonitor } from './local-monitor.js';
+import {
+  discoverLocalMonitor,
+  findUnprovenMonitor,
+  hasFoundLocalMonitor,
+} from './local-monitor.js';
 import { createPreview } from './local-preview.js';
 import type { EmitterOptions } from './options.js';
 import { SHARED_OPTIONS } from './options.js';
-import type { Transport } from './transport.js';
+import { postSync } from './post-sync.js';
+import { type Transport, withSyncSend } from './transport.js';
 import { webSocketTransport, type WebSocketTransportOptions } from './websocket.js';
 
 export interface LocalEmitterOptions
@@ -89,6 +94,10 @@ export function createLocalEmitter(options: LocalEmitterOptions): Emitter {
     preview: (request) =>
       configuredAddress(url, token) === undefined ? createPreview(request) : undefined,
   };
+  // The program may crash before the first lookup, or after another user has taken the port.
+  withSyncSend(transport.send, (events, timeoutMs) =>
+    postSync(configuredAddress(url, token) ?? findUnprovenMonitor(), {}, events, timeoutMs),
+  );
   // Deno needs a permission for the host name.
   const host = ignoreErrors(hostname) ?? '';
   return createEmitter({ host: host || 'localhost', ...defined(emitterOptions), transport });

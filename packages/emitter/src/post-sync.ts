@@ -1,6 +1,6 @@
 import type * as WorkerThreads from 'node:worker_threads';
 
-import type { HttpClientOptions } from '@aepkit/client/http';
+import type { Address, AddressLookup, HttpClientOptions } from '@aepkit/client/http';
 import { httpTarget, splitBatches } from '@aepkit/client/internal';
 import { AEP_VERSION, type WireEvent } from '@aepkit/envelope';
 
@@ -16,7 +16,7 @@ interface NodeGlobals {
  * accepted Event. A refused batch is halved, so that one bad Event doesn't cost the others.
  */
 const WORKER_SOURCE = `import('node:worker_threads').then(async ({ workerData }) => {
-  const { url, headers, batches, state } = workerData;
+  const { url, headers, batches, state, proof } = workerData;
   async function post(lines, offset) {
     const body = lines.join('\\n') + '\\n';
     const response = await fetch(url, { method: 'POST', headers, body, redirect: 'manual' });
@@ -29,6 +29,8 @@ const WORKER_SOURCE = `import('node:worker_threads').then(async ({ workerData })
     await post(lines.slice(half), offset + half);
   }
   try {
+    const shown = proof && (await (await fetch(proof.url, { redirect: 'error' })).json());
+    if (shown?.proof !== proof?.expected) return;
     for (const { lines, offset } of batches) await post(lines, offset);
   } finally {
     Atomics.store(state, 0, 1);
@@ -36,16 +38,50 @@ const WORKER_SOURCE = `import('node:worker_threads').then(async ({ workerData })
   }
 }).catch(() => {})`;
 
+/** Where to ask a server for `{ proof }` before it gets anything, and what that has to be. */
+export interface Proof {
+  readonly url: string;
+  readonly expected: string;
+}
+
+/**
+ * A lookup can't be awaited after a crash, so this keeps its latest result. Returns what to use in
+ * the place of `url`, and a function that gives the address.
+ */
+export function rememberAddress(
+  url: string | URL | AddressLookup,
+): [url: string | URL | AddressLookup, latest: () => Address | undefined] {
+  if (typeof url !== 'function') return [url, () => ({ url })];
+  let latest: Address | undefined;
+  async function lookUp(find: AddressLookup): Promise<Address> {
+    try {
+      latest = await find();
+      return latest;
+    } catch (error) {
+      latest = undefined;
+      throw error;
+    }
+  }
+  function lookUpNow(find: AddressLookup): Address | undefined {
+    const result = find();
+    return 'url' in result ? result : latest;
+  }
+  return [() => lookUp(url), () => lookUpNow(url)];
+}
+
 /**
  * Posts Events from a worker thread while this one blocks, because after a crash its event loop
  * never runs again. Says of each if it was accepted. Throws outside Node.
  */
 export function postSync(
-  options: Parameters<typeof httpTarget>[0] & HttpClientOptions,
+  address: (Address & { readonly proof?: Proof }) | undefined,
+  options: HttpClientOptions,
   events: readonly WireEvent[],
   timeoutMs: number,
 ): readonly boolean[] {
-  const target = httpTarget(options, 'events');
+  if (address === undefined) return [];
+  const { url, token = options.token, proof } = address;
+  const target = httpTarget({ ...options, url, token }, 'events');
   // Functions can't move to another thread.
   if (typeof target === 'function' || options.fetch !== undefined) return [];
   const deadline = performance.now() + timeoutMs;
@@ -64,7 +100,7 @@ export function postSync(
   );
   const { process: runtime } = globalThis as unknown as NodeGlobals;
   const { Worker } = runtime.getBuiltinModule('node:worker_threads');
-  const workerData = { url: target.url, headers, batches, state };
+  const workerData = { url: target.url, headers, batches, state, proof };
   // It must neither run the program's preloads nor add to its output.
   const env = { ...runtime.env, NODE_OPTIONS: '' };
   new Worker(WORKER_SOURCE, {

@@ -79,7 +79,10 @@ export interface EnterOptions {
 export interface Usage {
   /** The provider's model id, which the monitor uses to look up its price. */
   readonly model?: string | undefined;
-  /** All input tokens, including those read from or written to the cache. */
+  /**
+   * All input tokens, including those read from or written to the cache. If a response leaves a
+   * count out, so does the turn's total.
+   */
   readonly inputTokens?: number | undefined;
   /** All output tokens, including reasoning. */
   readonly outputTokens?: number | undefined;
@@ -171,7 +174,7 @@ export interface Run {
    * Waits while the session is paused. Rejects with `signal.reason` if the turn has been stopped,
    * and with an `AbortError` if it has ended.
    *
-   * It also waits while the emitter's queue is over half full, for at most 750 ms in each turn.
+   * It also waits while the emitter's queue is over half full and its endpoint keeps accepting.
    */
   checkpoint(): Promise<void>;
   /**

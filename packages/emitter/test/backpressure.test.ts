@@ -78,16 +78,45 @@ describe('a burst', () => {
     expect(emitter.stats()).toMatchObject({ queued: 12_000 });
   });
 
-  it('in a lasting overload, a turn waits less than a second in all, and losses are counted [B-184]', async () => {
-    const { emitter, session, timeOf } = await setUp(300, SMALL);
-    expect(await timeOf(session.run('go', calls(200)))).toBe(750);
+  it.each([300, 4900])('an endpoint that takes %i ms sets the pace of a turn', async (ms) => {
+    const { emitter, session, endpoint, timeOf } = await setUp(ms, SMALL);
+    await timeOf(session.run('go', calls(40)).then(() => emitter.close()));
+    expect(endpoint.types).toHaveLength(82);
+  });
+
+  it.each([
+    ['one reset', failure('network'), 11],
+    ['a 429', failure('overloaded'), 3000],
+  ])('a turn loses nothing to %s', async (_, error, ms) => {
+    const { emitter, session, endpoint, timeOf } = await setUp(10, { ...SMALL, minBackoffMs: 200 });
+    endpoint.error = error;
+    setTimeout(() => (endpoint.error = undefined), ms);
+    await timeOf(session.run('go', calls(50)).then(() => emitter.close()));
+    expect(endpoint.types).toHaveLength(102);
+  });
+
+  it("a queue that others keep full only holds a turn until what's before it has left", async () => {
+    const { session, emit, timeOf } = await setUp(100, SMALL);
+    const run = session.startRun();
+    emit(29);
+    for (const ms of [50, 150, 250]) setTimeout(() => emit(10), ms);
+    expect(await timeOf(run.checkpoint())).toBe(300);
+  });
+
+  it('an endpoint that hangs holds up turns for five seconds in all, and losses are counted [B-184]', async () => {
+    const { clock, emitter, session, timeOf } = await setUp(Infinity, SMALL);
+    const first = session.run('go', calls(200));
+    await clock.advance(4000);
+    expect(await timeOf(Promise.all([first, session.run('go', calls(200))]))).toBe(1000);
+    expect(await timeOf(session.run('go', calls(200)))).toBe(0);
     expect(emitter.stats().lost['queue-full']).toBeGreaterThan(0);
   });
 
-  it('in an outage, only the first turn waits, until the endpoint is back', async () => {
+  it('in an outage, no turn waits after the second failure, until the endpoint is back', async () => {
     const { emitter, session, endpoint, timeOf } = await setUp(10, SMALL);
     endpoint.error = failure('network');
-    expect(await timeOf(session.run('go', calls(30)))).toBe(750);
+    await timeOf(session.run('go', calls(30)));
+    expect(emitter.stats().failures).toBe(2);
     expect(await timeOf(session.run('go', calls(30)))).toBe(0);
     endpoint.error = undefined;
     await timeOf(emitter.flush());
@@ -105,6 +134,20 @@ describe('a burst', () => {
     await timeOf(turn);
     expect(execute).not.toHaveBeenCalled();
   });
+
+  it.each([
+    ['before a call', (run: Run) => run.checkpoint()],
+    ["after the turn's end", (run: Run) => void run.signal],
+  ])('an abort ends a wait %s at once', async (_, work) => {
+    const { clock, session, emit, timeOf } = await setUp(3000, SMALL);
+    const stop = new AbortController();
+    emit(30);
+    const run = session.startRun({ signal: stop.signal });
+    const wait = work(run) ?? session.run({ signal: stop.signal }, () => 1);
+    await clock.advance(100);
+    stop.abort();
+    expect(await timeOf(wait)).toBe(0);
+  });
 });
 
 describe('a turn that fails', () => {
@@ -118,7 +161,7 @@ describe('a turn that fails', () => {
   });
 
   it('an endpoint that hangs holds up a turn for a second, with its error', async () => {
-    const { session, timeOf } = await setUp(Infinity, SMALL);
+    const { session, timeOf } = await setUp(Infinity);
     expect(await timeOf(session.run('go', (run) => calls(30)(run).then(crash)))).toBe(1000);
   });
 
@@ -145,7 +188,7 @@ describe('a turn that fails', () => {
     expect(endpoint.types.at(-1)).toBe('run.failed');
   });
 
-  it('a turn that has used up its time for calls still has some for its error', async () => {
+  it('a turn that has waited for room still has time for its error', async () => {
     const { session, endpoint, timeOf } = await setUp(50, { ...SMALL, maxBatchEvents: 40 });
     const work = (run: Run) => calls(400)(run).then(crash);
     const seen = session.run('go', work).catch(() => endpoint.types.at(-1));
@@ -165,6 +208,16 @@ describe('a turn that fails', () => {
       expect(await timeOf(session.run('go', crash))).toBe(20);
     },
   );
+});
+
+it('short flushes still deliver to an endpoint that takes seconds to answer', async () => {
+  const { emitter, emit, endpoint, timeOf } = await setUp(3000);
+  for (const count of [1, 2]) {
+    emit(1);
+    while (endpoint.types.length < count)
+      await timeOf(emitter.flush({ timeoutMs: 100 }).then(() => delay(systemTimers, 100)));
+  }
+  expect(emitter.stats()).toMatchObject({ sent: 2, queued: 0 });
 });
 
 describe('close', () => {

@@ -269,11 +269,16 @@ function checkIsFile(stats: Stats, path: string): void {
  * can't be trusted, or `not-utf8`
  */
 export async function readPrivateFile(path: string, maxBytes?: number): Promise<string> {
-  return decodeTextFile(await readPrivateBytes(path, maxBytes), path);
+  return readPrivateFileSync(path, maxBytes);
+}
+
+/** Like {@link readPrivateFile}, for a process whose event loop has stopped. */
+export function readPrivateFileSync(path: string, maxBytes: number = MAX_SECRET_BYTES): string {
+  return decodeTextFile(readGuardedFile(path, maxBytes, isPrivate), path);
 }
 
 /** Like {@link readPrivateFile}, but doesn't decode. */
-export function readPrivateBytes(
+export async function readPrivateBytes(
   path: string,
   maxBytes: number = MAX_SECRET_BYTES,
 ): Promise<Uint8Array> {
@@ -288,7 +293,7 @@ export function readPrivateBytes(
 export async function readSecretFile(path: string): Promise<string> {
   const isSharedByRoot = ({ mode, uid }: Stats): boolean => uid === 0 && (mode & 0o037) === 0;
   const isGuarded = (stats: Stats): boolean => isPrivate(stats) || isSharedByRoot(stats);
-  return decodeTextFile(await readGuardedFile(path, MAX_SECRET_BYTES, isGuarded), path);
+  return decodeTextFile(readGuardedFile(path, MAX_SECRET_BYTES, isGuarded), path);
 }
 
 /**
@@ -296,15 +301,15 @@ export async function readSecretFile(path: string): Promise<string> {
  * which lines are gone, and grant nothing by what it returns.
  */
 export async function readExposedFile(path: string): Promise<string> {
-  return (await readGuardedFile(path, MAX_SECRET_BYTES, () => true)).toString();
+  return readGuardedFile(path, MAX_SECRET_BYTES, () => true).toString();
 }
 
 // eslint-disable-next-line @typescript-eslint/require-await -- see the first comment below
-async function readGuardedFile(
+function readGuardedFile(
   path: string,
   maxBytes: number,
   isGuarded: (stats: Stats) => boolean,
-): Promise<Buffer> {
+): Buffer {
   // Read synchronously, because starting the thread pool would cost each hook command 4 ms.
   // `O_NONBLOCK` keeps a pipe from blocking; on Windows, it's undefined and acts as 0.
   const file = openSync(path, constants.O_RDONLY | constants.O_NONBLOCK);
