@@ -17,7 +17,7 @@ import type { Dispatcher, TurnContext } from './follower/contracts.js';
 import { toEntries } from './follower/feed.js';
 import { SessionDispatcher } from './follower/session-dispatcher.js';
 import type { SessionHandling } from './follower/session-worker.js';
-import { Turn, type TurnOptions } from './follower/turn.js';
+import { HUNG_CALL_MS, Turn, type TurnOptions } from './follower/turn.js';
 
 const BATCH_EVENTS = 500;
 const CLOSE_TIMEOUT_MS = 5000;
@@ -125,7 +125,7 @@ function follow(
     checkDuration('graceMs', options.graceMs ?? DEFAULT_GRACE_MS),
     MAX_GRACE_MS,
   );
-  const following = { log, name, report, start: log.offset(), createDispatcher };
+  const following = { log, name, report, start: log.offset(), graceMs, createDispatcher };
   if (isWorkerd()) return disposable(followCommits(following));
 
   const closing = new AbortController();
@@ -144,6 +144,7 @@ function follow(
   async function close(): Promise<void> {
     closing.abort();
     await within(systemTimers, CLOSE_TIMEOUT_MS, running);
+    await turn?.finishCalls(HUNG_CALL_MS - CLOSE_TIMEOUT_MS);
     // A call may still be running, and the log may be closed by the time it returns.
     if (turn !== undefined) await within(systemTimers, SAVE_TIMEOUT_MS, turn.end());
     await leader.close();

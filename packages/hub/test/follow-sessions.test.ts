@@ -5,7 +5,7 @@ import { withResolvers } from '@aepkit/utils';
 import fc from 'fast-check';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 
-import { type EventLog, memoryLog } from '../src/index.js';
+import { type EventLog, memoryLog, type Sharing } from '../src/index.js';
 import { followSessions } from '../src/internal.js';
 
 beforeEach(() => void vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] }));
@@ -43,7 +43,12 @@ async function sendLarge(log: EventLog, ids: string[]): Promise<void> {
 }
 
 /** Calls fail for the ids in `failing`. */
-function follow(log: EventLog, failingIds: string[] = [], before?: (id: string) => unknown) {
+function follow(
+  log: EventLog,
+  failingIds: string[] = [],
+  before?: (id: string) => unknown,
+  timeoutMs = Infinity,
+) {
   const failing = new Set(failingIds);
   const handled: string[] = [];
   const errors: unknown[] = [];
@@ -52,7 +57,7 @@ function follow(log: EventLog, failingIds: string[] = [], before?: (id: string) 
     if (failing.has(id)) throw new Error('down');
     handled.push(id);
   }
-  const handling = { handler, timeoutMs: 30_000, onFailure: () => undefined };
+  const handling = { handler, timeoutMs, onFailure() {}, onSlow() {} };
   const follower = followSessions(log, 'test', handling, {
     onError: (error) => errors.push(error),
   });
@@ -363,7 +368,7 @@ it('close reports a failing Event that a durable log has dropped', async () => {
 it('the retries of 1,200 hanging sessions leave room for a healthy one, and go on', async () => {
   const log = durableLog();
   const hang = vi.fn(() => withResolvers().promise);
-  const { handled } = follow(log, [], (id) => id.startsWith('s') && hang());
+  const { handled } = follow(log, [], (id) => id.startsWith('s') && hang(), 30_000);
   await send(
     log,
     range(1200, (index) => `s${index}.0`),
@@ -375,6 +380,50 @@ it('the retries of 1,200 hanging sessions leave room for a healthy one, and go o
   hang.mockClear();
   await vi.advanceTimersByTimeAsync(30_000);
   expect(hang).toHaveBeenCalledTimes(250);
+});
+
+it('1,200 hanging sessions give up their slots, and none is called again', async () => {
+  const log = durableLog();
+  const hang = vi.fn(() => withResolvers().promise);
+  const { handled } = follow(log, [], (id) => id.startsWith('s') && hang());
+  await send(log, [...range(1200, (index) => `s${index}.0`), 'a.0']);
+  await vi.advanceTimersByTimeAsync(600_000);
+  expect([handled, hang.mock.calls.length]).toEqual([['a.0'], 1200]);
+});
+
+it('on a log in memory, a slow call leaves its Events to the log, and counts once it succeeds', async () => {
+  const log = memoryLog();
+  const gate = withResolvers();
+  const before = vi.fn((id: string) => id === 'a.0' && gate.promise);
+  const { handled, errors } = follow(log, [], before);
+  const ids = range(20, (seq) => `a.${seq}`);
+  await sendLarge(log, ids);
+  await send(log, ['b.0']);
+  await vi.advanceTimersByTimeAsync(30_000);
+  expect(handled).toEqual(['b.0']);
+  gate.resolve();
+  await vi.advanceTimersByTimeAsync(0);
+  expect([handled, errors, before.mock.calls.length]).toEqual([['b.0', ...ids], [], 21]);
+});
+
+it('a follower that has lost its turn waits 30 seconds for a hung call, and then repeats it', async () => {
+  const turns: AbortController[] = [];
+  const lead: Sharing['lead'] = (_, task) => {
+    const takeTurn = (): Promise<void> =>
+      task(turns[turns.push(new AbortController()) - 1]!.signal);
+    void takeTurn().then(takeTurn);
+    return { close: () => Promise.resolve() };
+  };
+  const shared = { lead, sync: vi.fn(), createRouter: vi.fn(), onReset: vi.fn() };
+  const log = { ...durableLog(), shared };
+  const { handled } = follow(log, [], vi.fn().mockReturnValueOnce(withResolvers().promise));
+  await send(log, ['a.0']);
+  await vi.advanceTimersByTimeAsync(100_000);
+  turns[0]!.abort();
+  await vi.advanceTimersByTimeAsync(29_999);
+  expect(handled).toEqual([]);
+  await vi.advanceTimersByTimeAsync(1);
+  expect(handled).toEqual(['a.0']);
 });
 
 it('a session that is merely busy keeps its Events, even if the log drops them', async () => {

@@ -5,7 +5,6 @@ import { checkDuration, ownString } from '@aepkit/utils';
 
 import type { Logger } from './logger.js';
 
-const DEFAULT_TIMEOUT_MS = 30_000;
 /** An Event that has failed this often, in about four seconds, is logged as an error. */
 const ERROR_ATTEMPTS = 5;
 /** The error is repeated after this many more attempts, which take about four minutes. */
@@ -17,36 +16,28 @@ export interface OnEventOptions {
    * time and in order, while different sessions run concurrently. With a durable log, calls
    * continue after a restart, and if servers share the log, only one makes them.
    *
-   * A call that fails is retried until it succeeds, with a backoff of up to 30 seconds, and only
-   * its own session waits. Failures are reported to `logger`, or else to the console. To skip an
-   * Event, catch the error.
+   * A call that fails is retried until it succeeds, with a backoff of up to 30 seconds. A slow one
+   * is left to finish. Either way, only its own session waits, and you're told through `logger`, or
+   * else on the console. To skip an Event, catch the error.
    *
-   * A crash repeats the latest calls. A repeat can overlap the first call only if that has exceeded
-   * `onEventTimeoutMs`, has outlasted `close` by five minutes, or runs on a server that was frozen
-   * or cut off from PostgreSQL for about six seconds. `close` waits up to five seconds for the
-   * remaining calls, and logs an error if a restart would lose any.
+   * `close` goes on making calls for five seconds, and waits up to 30 for those in progress. So does
+   * a server that has lost its turn. After that, or after a crash, a call may be repeated. The two
+   * can also overlap if a server was frozen or cut off from its database. `close` logs an error if a
+   * restart would lose any calls.
    *
-   * Up to 500 calls run at a time, of which 250 can be retries. Beyond 16 MB of waiting Events, or
-   * 10,000 sessions that have some, later Events wait in the log. A session that's failing, or is
-   * stalled (it handles nothing for a second), then gives up its memory and rereads its Events
-   * later. One that's merely slow sets the pace for all. With a log in memory, so does a stalled
-   * one, and an Event that the log has no room for can overtake those yet to be reread. If the
-   * names of the sessions that are behind exceed 8 KB, a restart repeats calls for others too.
-   *
-   * Retention doesn't wait: if the log drops an unhandled Event, `logger` gets `replay-evicted`. An
-   * Event that's waiting in memory is still handled. Events without a session count as one session,
-   * and wait only in memory.
+   * Retention doesn't wait: if the log drops an unhandled Event, `logger` gets `replay-evicted`.
+   * Events without a session count as one session, and wait only in memory. With a log in memory,
+   * an Event that it has no room for can overtake earlier ones.
    */
   readonly onEvent?: ((event: AepEvent) => unknown) | undefined;
   /**
-   * How long to wait for a call of `onEvent`, in milliseconds. The Event is then retried, even
-   * though that call may still be running, until one of its calls succeeds. So a call that has
-   * timed out can finish after those for later Events. After `close`, other servers also wait this
-   * long for a call in progress, but at most five minutes.
+   * Treats a call of `onEvent` as failed after this many milliseconds. The Event is then retried,
+   * even though that call may still be running, and may finish after those for later Events. After
+   * `close`, other servers also wait this long for a call in progress, but at most five minutes.
    *
    * Calls that never return pile up without limit, so give your own requests a shorter timeout.
    *
-   * @defaultValue 30_000
+   * @defaultValue Infinity
    */
   readonly onEventTimeoutMs?: number | undefined;
 }
@@ -56,7 +47,7 @@ export function watchEvents(
   events: EventLog,
   options: OnEventOptions & { readonly logger?: Logger | undefined },
 ): Follower | undefined {
-  const { onEvent, onEventTimeoutMs = DEFAULT_TIMEOUT_MS, logger = console } = options;
+  const { onEvent, onEventTimeoutMs = Infinity, logger = console } = options;
   const timeoutMs = checkDuration('onEventTimeoutMs', onEventTimeoutMs);
   if (onEvent === undefined) return undefined;
 
@@ -66,6 +57,10 @@ export function watchEvents(
     {
       handler: ({ event }) => onEvent(event),
       timeoutMs,
+      onSlow({ event: { source, id, session } }, ms) {
+        const message = `onEvent has been running for ${ms} ms, and its session waits for it`;
+        logger.warn({ source, id, session }, message);
+      },
       onFailure(failure) {
         const { source, id, session } = failure.wire.event;
         const { attempts, error: err } = failure;
@@ -81,7 +76,8 @@ export function watchEvents(
       },
     },
     {
-      graceMs: timeoutMs,
+      // Without a timeout, `close` itself has done all the waiting.
+      graceMs: timeoutMs === Infinity ? 1 : timeoutMs,
       onError: (err) => logger.error({ err }, describeError(err)),
     },
   );

@@ -74,9 +74,32 @@ it('a call of onEvent that hangs is reported and retried', async () => {
   expect(messages).toMatchObject([[expect.stringContaining('longer than 100 ms'), { id: 'a0' }]]);
 });
 
+it('by default, a slow call of onEvent is reported, and only repeated if it fails', async () => {
+  const after = (ms: number) => new Promise((resolve) => setTimeout(resolve, ms));
+  const slow = vi.fn(() => after(600_000));
+  slow.mockImplementationOnce(() => after(35_000).then(() => Promise.reject(new Error('down'))));
+  const { calls, messages, send } = start(slow);
+  await send('a0', 'a1');
+  await vi.advanceTimersByTimeAsync(3_600_000);
+  expect(calls).toEqual(['a0', 'a0', 'a1']);
+  expect(messages.slice(0, 2)).toMatchObject([
+    [expect.stringContaining('has been running'), { id: 'a0' }],
+    [expect.stringContaining('failed'), { err: { message: 'down' } }],
+  ]);
+});
+
+it('close waits for a call in progress, which the next server then skips', async () => {
+  const first = start(() => new Promise((resolve) => setTimeout(resolve, 25_000)));
+  await first.send('a0', 'a1');
+  await Promise.all([first.close(), vi.advanceTimersByTimeAsync(25_000)]);
+  const second = start(() => undefined, { events: first.events });
+  await second.send('a2');
+  expect([first.calls, second.calls]).toEqual([['a0'], ['a1', 'a2']]);
+});
+
 it('onEvent moves on if every call outlasts the timeout, but succeeds', async () => {
   const slow = () => new Promise((resolve) => setTimeout(resolve, 45_000));
-  const { calls, send } = start(slow);
+  const { calls, send } = start(slow, { onEventTimeoutMs: 30_000 });
   await send('a0', 'a1');
   await vi.advanceTimersByTimeAsync(3_600_000);
   expect(calls).toEqual(['a0', 'a0', 'a1', 'a1']);
@@ -111,12 +134,10 @@ it('without a log, a failure of onEvent goes to the console', async () => {
 });
 
 it('the next server on a log repeats the calls that a stop has cut short', async () => {
-  const gate = withResolvers();
-  const first = start((id) => id === 'a1' && gate.promise);
+  const first = start((id) => id === 'a1' && withResolvers().promise);
   await first.send('a0');
   await first.send('a1', 'a2');
-  await Promise.all([first.close(), vi.advanceTimersByTimeAsync(6000)]);
-  gate.resolve();
+  await Promise.all([first.close(), vi.advanceTimersByTimeAsync(30_001)]);
   const second = start(() => undefined, { events: first.events });
   await second.send('a3');
   expect([first.calls, second.calls]).toEqual([

@@ -52,6 +52,8 @@ export interface Dispatcher {
   hasUnreplayable?(): boolean;
   /** Reports the unhandled Events that the log has dropped. */
   checkRetention?(): Promise<void>;
+  /** Starts no more calls, but still records those that succeed. */
+  stop?(): void;
   /** Resolves once it has stopped calling the handler. */
   settled?(): Promise<void>;
 }

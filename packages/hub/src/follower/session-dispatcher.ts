@@ -6,7 +6,7 @@ import { tooManySessionsError } from './losses.js';
 import { rereadPage } from './reread.js';
 import { type SessionHandling, SessionWorker, type WorkerContext } from './session-worker.js';
 
-/** A call that has timed out no longer counts, or calls that never return would end all retries. */
+/** A slow call no longer counts, or calls that never return would end all others. */
 const MAX_CALLS = 500;
 /** The part of those that may be retries, so that hanging ones leave room for healthy sessions. */
 const MAX_RETRIES = MAX_CALLS / 2;
@@ -34,6 +34,7 @@ export class SessionDispatcher implements Dispatcher {
   #size = 0;
   #hasReportedLimit = false;
   #isWatchingStalls = false;
+  #isStopping = false;
 
   constructor(turn: TurnContext, handling: SessionHandling) {
     this.#context = {
@@ -41,6 +42,7 @@ export class SessionDispatcher implements Dispatcher {
       ...handling,
       limitCalls: limitConcurrency(MAX_CALLS),
       limitRetries: limitConcurrency(MAX_RETRIES),
+      isStopping: () => this.#isStopping,
       requestRead: (worker) => {
         this.#reading.add(worker);
         void this.#reread();
@@ -103,6 +105,11 @@ export class SessionDispatcher implements Dispatcher {
       // A durable log drops its oldest Events first, so one read usually covers all sessions.
       if ((await worker.checkRetention()) === 'retained' && log.durable === true) return;
     }
+  }
+
+  stop(): void {
+    this.#isStopping = true;
+    for (const worker of this.#workers.values()) worker.wake();
   }
 
   async settled(): Promise<void> {

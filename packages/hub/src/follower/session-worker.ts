@@ -17,6 +17,8 @@ import { type Range, SessionQueue } from './session-queue.js';
 
 /** `close` only waits a few seconds. */
 const CLOSING_BACKOFF = { ...BACKOFF, maxMs: 1000 };
+/** A call that takes longer is reported, and gives up its slot and its session's memory. */
+const SLOW_MS = 30_000;
 
 /** A call that threw `error`, or that timed out if `error` is absent. */
 interface CallFailure {
@@ -31,6 +33,8 @@ export interface SessionHandling {
   /** A call that takes longer counts as failed, unless it still succeeds. */
   readonly timeoutMs: number;
   readonly onFailure: (failure: CallFailure) => void;
+  /** Called once for a call that's still running after `ms`, and hasn't timed out. */
+  readonly onSlow: (wire: WireEvent, ms: number) => void;
 }
 
 /** What the workers of a turn share. */
@@ -39,6 +43,8 @@ export interface WorkerContext extends TurnContext, SessionHandling {
   readonly limitCalls: Limiter;
   /** A retry has to pass this first. */
   readonly limitRetries: Limiter;
+  /** Whether `close` is only waiting for the calls in progress. */
+  readonly isStopping: () => boolean;
   /** Asks for a call of `load`. */
   readonly requestRead: (worker: SessionWorker) => void;
   /** Call it with each change in `queue.size`. */
@@ -53,6 +59,20 @@ interface Attempts {
   failures: number;
   /** A call that has timed out can still set this. */
   hasSucceeded: boolean;
+  isSlow: boolean;
+}
+
+/** Has `error` if the call has failed. */
+interface Outcome {
+  readonly error?: unknown;
+}
+
+/** A call that has had its time in a slot. */
+interface Call {
+  readonly attempts: Attempts;
+  readonly outcome: Outcome | undefined;
+  /** Set if it's still running, and has yet to time out. */
+  readonly slow?: Promise<Outcome>;
 }
 
 /** Handles one session's Events in order, and retries each until it succeeds. */
@@ -63,7 +83,7 @@ export class SessionWorker implements Rereader {
   readonly #context: WorkerContext;
   /** For the first Event in the queue, even while that's unloaded. */
   #attempts: Attempts | undefined;
-  /** Set between a failure and its retry. Aborting it ends the wait. */
+  /** Set during a slow call, and between a failure and its retry, which an abort brings forward. */
   #backoff: AbortController | undefined;
   /** Ends the wait for a read. */
   readonly #loaded = new Wakeup();
@@ -77,14 +97,14 @@ export class SessionWorker implements Rereader {
     this.queue = new SessionQueue(session);
   }
 
-  /** Whether it's waiting to retry, so that Events may be taken from the queue. */
+  /** Whether it's waiting to retry or for a slow call, so that Events may be taken from the queue. */
   get isBackingOff(): boolean {
     return this.#backoff !== undefined;
   }
 
-  /** Whether a call for its first Event has failed. */
+  /** Whether a call for its first Event has failed, or is slow. */
   get isFailing(): boolean {
-    return (this.#attempts?.failures ?? 0) > 0;
+    return (this.#attempts?.failures ?? 0) > 0 || this.#attempts?.isSlow === true;
   }
 
   /** Whether it has Events that the log never had, or is known to have dropped. */
@@ -108,7 +128,7 @@ export class SessionWorker implements Rereader {
 
   /** Resolves once the queue is empty, or its rest is left to the next turn. Never rejects. */
   async run(onEmpty: () => void): Promise<void> {
-    const { ended, closing, log, name, report, mayRetry } = this.#context;
+    const { ended, closing, log, name, report, mayRetry, isStopping } = this.#context;
     const { queue } = this;
     while (!ended.aborted) {
       // In the same tick as the check, or an Event could be added to a queue that nobody serves.
@@ -116,8 +136,9 @@ export class SessionWorker implements Rereader {
         onEmpty();
         return;
       }
+      if (isStopping()) return;
       const failures = await this.#step();
-      if (failures === 0) continue;
+      if (failures === 0 || isStopping()) continue;
       this.#backoff = new AbortController();
       this.#context.onBackoff();
       if (closing.aborted && log.durable === true && !this.hasUnreplayable) return;
@@ -204,32 +225,63 @@ export class SessionWorker implements Rereader {
   async #step(): Promise<number> {
     const { limitCalls, limitRetries, requestRead } = this.#context;
     const entry = this.queue.first;
-    if (entry !== undefined) {
-      const call = (): Promise<number> => limitCalls(() => this.#attempt(entry));
-      return await (this.#attempts?.hasSucceeded === false ? limitRetries(call) : call());
+    if (entry === undefined) {
+      requestRead(this);
+      await this.#loaded.wait();
+      return 0;
     }
-    requestRead(this);
-    await this.#loaded.wait();
-    return 0;
+    const start = (): Promise<Call | undefined> => limitCalls(() => this.#start(entry));
+    const call = await (this.#attempts?.hasSucceeded === false ? limitRetries(start) : start());
+    if (call === undefined) return 0;
+    const { attempts, outcome, slow } = call;
+    return this.#settle(
+      entry,
+      attempts,
+      slow ? await this.#awaitSlow(entry, attempts, slow) : outcome,
+    );
   }
 
-  async #attempt({ wire, offset }: Entry): Promise<number> {
-    const { ended, timeoutMs, onFailure, onProgress } = this.#context;
-    if (ended.aborted) return 0;
+  async #start({ wire, offset }: Entry): Promise<Call | undefined> {
+    const { ended, timeoutMs, isStopping } = this.#context;
+    if (ended.aborted || isStopping()) return undefined;
     if (this.#attempts === undefined || this.#attempts.offset !== offset) {
-      this.#attempts = { offset, failures: 0, hasSucceeded: false };
+      this.#attempts = { offset, failures: 0, hasSucceeded: false, isSlow: false };
     }
     const attempts = this.#attempts;
-    const failure = attempts.hasSucceeded
-      ? undefined
-      : await within(backgroundTimers, timeoutMs, this.#call(wire, attempts));
+    if (attempts.hasSucceeded) return { attempts, outcome: undefined };
+    const calling = this.#call(wire, attempts);
+    const outcome = await within(backgroundTimers, Math.min(timeoutMs, SLOW_MS), calling);
+    const isSlow = outcome === undefined && timeoutMs > SLOW_MS;
+    return isSlow ? { attempts, outcome, slow: calling } : { attempts, outcome };
+  }
+
+  async #awaitSlow(
+    { wire }: Entry,
+    attempts: Attempts,
+    calling: Promise<Outcome>,
+  ): Promise<Outcome | undefined> {
+    const { timeoutMs, onSlow, onBackoff } = this.#context;
+    notify(onSlow, wire, SLOW_MS);
+    attempts.isSlow = true;
+    this.#backoff = new AbortController();
+    onBackoff();
+    const outcome = await within(backgroundTimers, timeoutMs - SLOW_MS, calling);
+    this.#backoff = undefined;
+    return outcome;
+  }
+
+  /** Returns how often the call has failed, or 0. */
+  #settle(entry: Entry, attempts: Attempts, outcome: Outcome | undefined): number {
+    const { ended, onFailure, onProgress } = this.#context;
     // Another follower may have taken over, so this one's progress no longer counts.
-    if (this.#context.ended.aborted) return 0;
+    if (ended.aborted) return 0;
     if (!attempts.hasSucceeded) {
       attempts.failures += 1;
-      notify(onFailure, { wire, attempts: attempts.failures, ...failure });
+      notify(onFailure, { wire: entry.wire, attempts: attempts.failures, ...outcome });
       return attempts.failures;
     }
+    // It was unloaded during a slow call, so it counts as handled once it's read again.
+    if (this.queue.first !== entry) return 0;
     this.#attempts = undefined;
     this.#resize(() => this.queue.shift());
     this.handled += 1;
@@ -239,7 +291,7 @@ export class SessionWorker implements Rereader {
     return 0;
   }
 
-  async #call(wire: WireEvent, attempts: Attempts): Promise<{ error: unknown } | undefined> {
+  async #call(wire: WireEvent, attempts: Attempts): Promise<Outcome> {
     try {
       await this.#context.handler(wire);
     } catch (error) {
@@ -247,7 +299,7 @@ export class SessionWorker implements Rereader {
     }
     attempts.hasSucceeded = true;
     if (attempts === this.#attempts) this.wake();
-    return undefined;
+    return {};
   }
 
   #resize(change: () => unknown): void {

@@ -1,4 +1,13 @@
-import { backgroundTimers, coalesced, delay, ownString, Wakeup } from '@aepkit/utils';
+import {
+  abortable,
+  backgroundTimers,
+  coalesced,
+  delay,
+  ownString,
+  systemTimers,
+  Wakeup,
+  within,
+} from '@aepkit/utils';
 import { backoffMs } from '@aepkit/utils/http';
 
 import type { LogOffset } from '../event-log.js';
@@ -18,7 +27,12 @@ const SAVE_INTERVAL_MS = 1000;
 /** How often to check that the log still has the Events that are waiting. */
 const CHECK_INTERVAL_MS = 1000;
 
+/** How long a call may hold up `close`, or the next turn of a follower that has lost this one. */
+export const HUNG_CALL_MS = 30_000;
+
 export interface TurnOptions extends Following {
+  /** How long a call that has outlasted `close` holds up the next follower. */
+  readonly graceMs: number;
   /** Where to start if the log has no bookmark. */
   readonly start: LogOffset;
   readonly createDispatcher: (context: TurnContext) => Dispatcher;
@@ -72,9 +86,15 @@ export class Turn {
     await this.#retry(() => this.#load());
     if (this.#feed !== undefined) await this.#follow(this.#feed);
     this.#removeCommitListener?.();
-    await this.#dispatcher.settled?.();
+    await this.#settled();
     await this.end();
     removeResetListener?.();
+  }
+
+  /** Starts no more calls, and waits for those in progress if their dispatcher can record them. */
+  async finishCalls(timeoutMs: number): Promise<void> {
+    this.#dispatcher.stop?.();
+    await within(systemTimers, timeoutMs, Promise.resolve(this.#dispatcher.settled?.()));
   }
 
   /** Leaves the unhandled Events to the next turn, and saves the progress. Never rejects. */
@@ -83,6 +103,14 @@ export class Turn {
     // Only once, since a later save could undo the progress of the next turn.
     this.#lastSave ??= this.#save();
     await this.#lastSave;
+  }
+
+  /** Once the turn has ended, a call that hangs must not keep every follower from the next. */
+  async #settled(): Promise<void> {
+    const { closing, graceMs } = this.#options;
+    const settled = Promise.resolve(this.#dispatcher.settled?.());
+    await abortable(settled, this.#ended);
+    await within(backgroundTimers, closing.aborted ? graceMs : HUNG_CALL_MS, settled);
   }
 
   /** Reports the unhandled Events that no later turn can be relied on to get. */
