@@ -95,6 +95,10 @@ const WORDS = /(?<=(?:phrase|mnemonic) ?[=:] ?)(?!await)[a-z]+(?: [a-z]+){1,30}/
 const GROUPS = /[a-z]{4}(?: [a-z]{4}){3}/.source;
 export const PHRASE: Readonly<RegExp> = new RegExp(` ?[=:] ?(?<value>${WORDS}|${GROUPS})$`, 'dimy');
 
+/** The second of exactly two strings in brackets, as in `['password', '…']`. */
+export const PAIRED: Readonly<RegExp> =
+  /["'],(?<=[[(]\s{0,40}["'][\w.-]{1,128}["'],)\s{0,40}(["'])(?<value>(?:(?!\1)[^\\\n]|\\.){1,999})\1,?\s{0,40}[\])]/dy;
+
 const IN_TAG = /(?=["' <>])(?<=<(?!label)(?:key>)?[^<>/\n]{1,100})/.source;
 /** In a property list, the value is the next element. */
 const END_OF_TAG = /(?:["' ][^<>]{0,99}|<\/key>\s{0,40}<string)?>/.source;

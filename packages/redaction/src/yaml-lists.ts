@@ -1,0 +1,52 @@
+// The items of a YAML list, which the name of a credential is the key of.
+import { matchAt, matchEnd, type Span } from './text.js';
+
+const { raw } = String;
+
+/** Blank lines and comments, up to the start of the next line. */
+const NEXT_LINE = raw`(?:[ \t]*(?:#.*)?\r?\n){1,64}`;
+const IN_QUOTES = /"(?<double>(?:[^"\\\n]|\\.){1,999})"|'(?<single>(?:[^'\n]|''){1,999})'/.source;
+/** Several words without quotes are more often a bullet in Markdown, or a mapping. */
+const SCALAR = raw`(?:${IN_QUOTES}|(?<plain>[^\s"'[{|>#]\S*)(?<!:))(?=[ \t]*$|[ \t]+#)`;
+/** Without any indentation, this is Markdown. */
+const HEADING_AND_BULLET = /\s{0,9}\n#.*\s{0,9}\n- /.source;
+/** The key starts its line, unlike the last word of a sentence that introduces a list. */
+const BLOCK_START = new RegExp(
+  raw`["']?:(?=[ \t\r\n])(?<=^[ \t-]{0,80}["']?[\w.-]{1,128}["']?:)(?=${NEXT_LINE}(?<indent> *)- )(?!${HEADING_AND_BULLET})`,
+  'my',
+);
+/** Skipped, unless it's a key that could start a list of its own, which would read these again. */
+const OTHER_ITEM = /(?!.*:[ \t]*(?:#|$)).*/.source;
+const BLOCK_ITEM = new RegExp(raw`${NEXT_LINE}(?<indent> *)- +(?:${SCALAR}|${OTHER_ITEM})`, 'dmy');
+const FLOW_START = /["']?: {1,9}\[/y;
+const FLOW_ITEM = new RegExp(
+  raw`\s{0,80}(?:${IN_QUOTES}|(?<plain>[^\s"',[\]{}]{1,999}))\s{0,80}(?:,|(?=\]))`,
+  'dy',
+);
+
+/** A string in a flow list can hold the start of another, so this keeps the work linear. */
+const MAX_FLOW_ITEMS = 64;
+
+export interface ListItem extends Span {
+  /** Whether it can't be code, as the variables in `passwords: [first, second]` are. */
+  readonly isLiteral: boolean;
+}
+
+/** Reads the scalars in the list whose key ends at `offset`. */
+export function readListItems(text: string, offset: number): ListItem[] {
+  const block = matchAt(BLOCK_START, text, offset);
+  const pattern = block === null ? FLOW_ITEM : BLOCK_ITEM;
+  const start = block === null ? matchEnd(FLOW_START, text, offset) : offset + block[0].length;
+  const items: ListItem[] = [];
+  let match = start === undefined ? null : matchAt(pattern, text, start);
+  // An item of a flow list has no indentation, and one that is further left belongs to a parent.
+  while (match !== null && match.groups?.indent === block?.groups?.indent) {
+    const { double, single, plain } = match.indices?.groups ?? {};
+    const range = double ?? single ?? plain;
+    const isLiteral = block !== null || plain === undefined;
+    if (range !== undefined) items.push({ start: range[0], end: range[1], isLiteral });
+    if (block === null && items.length === MAX_FLOW_ITEMS) break;
+    match = matchAt(pattern, text, match.index + match[0].length);
+  }
+  return items;
+}
