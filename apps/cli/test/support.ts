@@ -65,7 +65,8 @@ export async function startMonitor(
   args: readonly string[] = [],
   env: Readonly<Record<string, string>> = {},
 ): Promise<{ url: string; port: string; process: Launched }> {
-  const flags = ['--port', '0', '--log-level', 'error', '--local-read', 'metadata'];
+  const flags = ['--port', '0', '--log-level', 'error'];
+  if (!args.includes('--local-read')) flags.push('--local-read', 'metadata');
   const process = aep.start(['monitor', ...flags, ...args], env);
   const match = await process.output(/ready at (http:\/\/127\.0\.0\.1:(\d+))/);
   return { url: match[1] ?? '', port: match[2] ?? '', process };

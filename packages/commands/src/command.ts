@@ -1,5 +1,7 @@
 // Exit codes, errors and flags shared by all commands.
+import { parseFilter } from '@aepkit/attr-match';
 import { type JsonObject, SEVERITIES } from '@aepkit/envelope';
+import { findImpossibleValue } from '@aepkit/envelope/internal';
 import { isObject, parseExactJson, stringifyExactJson, tryParseJson } from '@aepkit/utils';
 import {
   Command,
@@ -222,9 +224,13 @@ export function filterCommand(name: string, urlHelp: string = URL_FLAG[1]) {
  * Combines the filter flags into an `@aepkit/attr-match` filter, as JSON text. On its own,
  * `--filter` is passed through for the collector to validate.
  *
- * @throws {@link CliError} if the flags conflict
+ * @throws {@link CliError} if the flags conflict, or have a value that no Event can match
  */
 export function toFilter(flags: FlagsOf<typeof filterCommand>): string | undefined {
+  // `aep sessions --agent` takes commas, so people try them here too.
+  if (flags.agent?.some((name) => name.includes(',')) === true) {
+    throw new UsageError('--agent takes one name here. Repeat the flag for more');
+  }
   const clauses: Record<string, JsonObject[string]> = {};
   for (const name of ['type', 'session', 'agent', 'source'] as const) {
     const values = flags[name];
@@ -232,6 +238,8 @@ export function toFilter(flags: FlagsOf<typeof filterCommand>): string | undefin
   }
   if (flags.severity !== undefined) clauses.severity = { gte: flags.severity };
   const base = jsonObjectFlag('filter', flags.filter ?? '{}');
+  const problem = findImpossibleValue(base) ?? findImpossibleValue(clauses);
+  if (problem !== undefined) throw new UsageError(problem);
   if (Object.keys(clauses).length === 0) return flags.filter;
 
   for (const name of Object.keys(clauses)) {
@@ -239,6 +247,8 @@ export function toFilter(flags: FlagsOf<typeof filterCommand>): string | undefin
       throw new UsageError(`--filter and --${name} both filter by ${name}. Use one of them`);
     }
   }
+  // Merging would drop a member that occurs twice.
+  parseFilter(flags.filter ?? '{}');
   return stringifyExactJson({ ...base, ...clauses });
 }
 

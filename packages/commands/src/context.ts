@@ -31,6 +31,8 @@ export interface Host {
 /** How many topics `sayOnce` remembers. Beyond that, a message can appear twice. */
 const MAX_REPORTED = 1000;
 const MAX_BATCH_CHARS = 32_768;
+/** A script that has lost one of these would otherwise act on your own server, as its owner. */
+const NEVER_EMPTY = ['AEP_URL', 'AEP_TOKEN'];
 
 /** A command's view of the outside world, for one run. */
 export class Context {
@@ -91,8 +93,15 @@ export class Context {
     return ignoreErrors(() => this.host.cwd());
   }
 
-  /** Returns an environment variable. An empty one counts as unset. */
+  /**
+   * Returns an environment variable. An empty one counts as unset.
+   *
+   * @throws {@link CliError} if `AEP_URL` or `AEP_TOKEN` is empty
+   */
   getEnv(name: string): string | undefined {
+    if (NEVER_EMPTY.includes(name) && this.env[name]?.trim() === '') {
+      throw new UsageError(`${name} is empty. Give it a value, or unset it if you don't need it`);
+    }
     return this.env[name] === '' ? undefined : this.env[name];
   }
 

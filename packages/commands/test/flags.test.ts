@@ -7,6 +7,18 @@ describe('toFilter', () => {
     expect(toFilter({})).toBeUndefined();
   });
 
+  it.each([
+    { type: ['tool.failed,run.failed'] },
+    { agent: ['codex,pi'] },
+    { filter: '{"severity":"warn"}' },
+  ])('toFilter refuses %j, which no Event can match', (flags) => {
+    expect(() => toFilter(flags)).toThrow(CliError);
+  });
+
+  it('toFilter drops no member of --filter that occurs twice', () => {
+    expect(() => toFilter({ filter: '{"run":"a","run":"b"}', type: ['run.*'] })).toThrow('twice');
+  });
+
   it('toFilter combines flags with AND', () => {
     expect(
       JSON.parse(

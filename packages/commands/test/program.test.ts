@@ -3,6 +3,7 @@ import '@aepkit/testkit/home-guard';
 import { Argument, Command } from '@commander-js/extra-typings';
 import { expect, it, vi } from 'vitest';
 
+import { collect } from '../src/command.js';
 import { addSubcommands, CliError, Context, type LoadCommand, runProgram } from '../src/index.js';
 import { startInProcess } from '../src/testing.js';
 
@@ -62,4 +63,38 @@ it('a flag that a subcommand shares with its parent works after it, and is rejec
     stdout: '',
     stderr: 'aep: put --url after tokens\n',
   });
+});
+
+it('the later words of a secret after a redact- flag are not quoted', async () => {
+  const serve = () => Promise.resolve(new Command('serve').option('--redact-env <a,b>', ''));
+  const { code, stderr } = await run({ serve }, 'serve --redact-env blue horse');
+  expect([code, stderr.includes('horse')]).toEqual([2, false]);
+  expect((await run({ serve }, 'serve --redact-env A --redact-env A')).code).toBe(0);
+});
+
+const echoFlags: LoadCommand = (context) => {
+  const command = new Command('echo')
+    .option('--tenant <name>', '')
+    .option('--port <n>', '')
+    .option('--text <text>', '')
+    .option('--type <type>', '', collect)
+    .option('--scope <scopes...>', '');
+  return Promise.resolve(command.action((flags) => context.print(JSON.stringify(flags))));
+};
+
+it.each(['--tenant kim --tenant=bob', '--tenant=', '--type a --type='])(
+  'the flags %s are refused, since a value would be lost',
+  async (flags) => {
+    const { code, stdout, stderr } = await run({ echo: echoFlags }, `echo ${flags}`);
+    expect([code, stdout]).toEqual([2, '']);
+    expect(stderr).toMatch(/^(?!.*kim)aep: --t/);
+  },
+);
+
+it.each([
+  ['--tenant kim --tenant kim', { tenant: 'kim' }],
+  ['--port 1 --port 2 --text=', { port: '2', text: '' }],
+  ['--type a --type b --scope c --scope d', { type: ['a', 'b'], scope: ['c', 'd'] }],
+])('the flags %s are accepted', async (flags, values) => {
+  expect(JSON.parse((await run({ echo: echoFlags }, `echo ${flags}`)).stdout)).toEqual(values);
 });

@@ -37,11 +37,6 @@ export function loadSettings<const T extends Settings>(
   settings: T,
   sources: SettingSources,
 ): Resolved<T> {
-  // The file that the variable was meant to name may hold the token.
-  if (sources.config === undefined && sources.env?.AEP_CONFIG === '') {
-    const message = 'AEP_CONFIG is empty. Set it to the path of a settings file, or unset it';
-    throw new ConfigError('unreadable-file', '', 'environment', message);
-  }
   return resolveSettings(settings, withFile(sources));
 }
 
@@ -59,6 +54,11 @@ export function loadSomeSettings<const T extends Settings>(
 
 function withFile(sources: SettingSources): Sources {
   checkCopyable({ sources });
+  // The file that the variable was meant to name may hold the token.
+  if (sources.config === undefined && sources.env?.AEP_CONFIG === '') {
+    const message = 'AEP_CONFIG is empty. Set it to the path of a settings file, or unset it';
+    throw new ConfigError('unreadable-file', '', 'environment', message);
+  }
   const name = configPath(sources);
   const file = name === undefined ? undefined : { name, text: readText(name, sources) };
   return { ...sources, file };

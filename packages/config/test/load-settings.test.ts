@@ -7,6 +7,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 
 import { list, loadSettings, string } from '../src/index.js';
+import { dataSettings, endpointSettings } from '../src/settings.js';
 import { loadSomeSettings } from '../src/settings-file.js';
 import { collectorSettings } from './settings.js';
 
@@ -117,3 +118,14 @@ it('a path may contain $ and %, but not start with a variable', () => {
   }
   expect(load('./$HOME/50%')).toBe('./$HOME/50%');
 });
+
+it.each(['AEP_DATA', 'AEP_TOKEN_FILE', 'AEP_CONFIG'])(
+  'an empty %s is refused by a command that reads only some settings, unless a flag decides',
+  (name) => {
+    const settings = { ...dataSettings, 'token-file': endpointSettings['token-file'] };
+    const env = { [name]: '' };
+    expect(() => loadSomeSettings(settings, { env })).toThrow(`${name} is empty`);
+    const flags = { data: 'd', 'token-file': 't' };
+    expect(loadSomeSettings(settings, { env, flags, config: '/dev/null' }).values.data).toBe('d');
+  },
+);

@@ -1,7 +1,8 @@
 import { parseArgs } from 'node:util';
 
-import { ConfigError, type Settings, type SettingSources } from '@aepkit/config';
+import { ConfigError, type Setting, type Settings, type SettingSources } from '@aepkit/config';
 import { settingsList } from '@aepkit/config/internal';
+import { findFlagProblem, findSplitSecret } from '@aepkit/config/internal/flags';
 import { errorMessage, hideUserInfo } from '@aepkit/utils';
 import { guardFetchAgainstResets } from '@aepkit/utils/fetch';
 
@@ -45,6 +46,8 @@ async function run(definition: EndpointDefinition): Promise<number> {
   if (node.localeCompare(OLDEST_NODE, 'en', { numeric: true }) < 0) {
     throw new Error(`needs Node.js ${OLDEST_NODE} or later; this is ${node}`);
   }
+  const problem = findSplitSecret(process.argv);
+  if (problem !== undefined) throw new ConfigError('invalid-value', '', 'flag', problem);
   // Plugins bring flags of their own, so the first pass only finds out which ones to load.
   const first = readFlags(collectSettings(definition), { strict: false });
   const settings = collectSettings(await resolvePlugins({ ...definition, sources: first.sources }));
@@ -58,29 +61,35 @@ async function run(definition: EndpointDefinition): Promise<number> {
 function readFlags(settings: Settings, { strict }: { readonly strict: boolean }) {
   const options = Object.entries(settings).map(([key, setting]) => {
     const type = setting.default === false ? 'boolean' : 'string';
-    return [key, { type, multiple: Array.isArray(setting.default) }] as const;
+    return [key, { type, multiple: true }] as const;
   });
-  const { config, help, version, ...flags } = parse({
+  const { help, version, ...given } = parse({
     strict,
     options: {
       ...Object.fromEntries(options),
-      config: { type: 'string' },
+      config: { type: 'string', multiple: true },
       help: { type: 'boolean', short: 'h' },
       version: { type: 'boolean' },
     },
   });
-  // If a list's flag is repeated, its values are joined.
-  for (const [key, value] of Object.entries(flags)) {
-    if (!Array.isArray(value)) continue;
-    const texts = value.filter((each) => typeof each === 'string');
-    flags[key] = texts.flatMap((text) => settings[key]?.parseText(text));
-  }
+  const { config, ...flags } = Object.fromEntries(
+    Object.entries(given).map(([key, all]) => [key, combine(key, [all].flat(), settings[key])]),
+  );
   const sources: SettingSources = {
     env: process.env,
     config: typeof config === 'string' ? config : undefined,
     flags,
   };
   return { sources, help: help === true, version: version === true };
+}
+
+/** Returns a flag's value, given what followed each of its occurrences. */
+function combine(key: string, values: readonly unknown[], setting: Setting | undefined): unknown {
+  const isList = Array.isArray(setting?.default);
+  const problem = findFlagProblem(key, values, { isList });
+  if (problem !== undefined) throw new ConfigError('invalid-value', key, 'flag', problem);
+  if (!isList) return values.at(-1);
+  return values.flatMap((text) => (typeof text === 'string' ? setting?.parseText(text) : []));
 }
 
 function parse(config: Parameters<typeof parseArgs>[0]): Record<string, unknown> {

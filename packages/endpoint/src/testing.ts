@@ -191,9 +191,16 @@ export async function startPlugins(
     },
     async configure(changes) {
       const previous = Object.fromEntries(Object.keys(changes).map((key) => [key, options[key]]));
-      Object.assign(options, changes);
+      const apply = (values: typeof changes): void => {
+        for (const [key, value] of Object.entries(values)) {
+          // A setting with `guardsAccess` refuses `undefined`.
+          if (value === undefined) Reflect.deleteProperty(options, key);
+          else options[key] = value;
+        }
+      };
+      apply(changes);
       await endpoint.reload().catch((error: unknown) => {
-        Object.assign(options, previous);
+        apply(previous);
         throw error;
       });
     },

@@ -91,6 +91,7 @@ it('a link with the ceiling redacted gets text without secrets from an upstream 
 
 it.each([
   ['{"time":"x"}', /upstream-filter is invalid: .*time.*not filterable/],
+  ['{"session":"cust-7/"}', /upstream-filter is invalid: .*no prefix/],
   ['type=tool.*', /upstream-filter is invalid: .*Use JSON/],
 ])('a collector refuses to start with the upstream filter %s', async (filter, message) => {
   await using dir = await tempDir();

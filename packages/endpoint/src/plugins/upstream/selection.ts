@@ -1,7 +1,7 @@
 import { compileFilter, type Filter, FilterError, parseFilter } from '@aepkit/attr-match';
 import type { Values } from '@aepkit/config';
 import type { Capture, WireEvent } from '@aepkit/envelope';
-import { attributesOf } from '@aepkit/envelope/internal';
+import { attributesOf, findImpossibleSetting } from '@aepkit/envelope/internal';
 import { gateTrusted } from '@aepkit/taxonomy/internal';
 
 import { upstreamError } from './load-upstreams.js';
@@ -22,6 +22,8 @@ export function loadSelection({
   'upstream-capture': capture,
 }: Pick<Values<typeof settings>, 'upstream-filter' | 'upstream-capture'>): Selection {
   const { text: normalized, source } = readFilter(text);
+  const problem = findImpossibleSetting(source);
+  if (problem !== undefined) throw upstreamError(`upstream-filter is invalid: ${problem}`);
   // A filter goes by the level at which the upstream has stored an Event, which we can't see.
   const { capture: _stored, ...visible } = source;
   const filter = compileFilter(visible);

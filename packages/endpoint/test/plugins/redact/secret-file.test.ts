@@ -130,14 +130,26 @@ it('a redact-file that has become unusable is reported until it is fixed', async
   const { endpoint } = await start(file);
   const readMetrics = async () => (await endpoint.call<string>('GET /metrics')).body;
   await writeFile(file, 'DB_PASSWORD=green-llama\n');
-  expect(await endpoint.reload()).toEqual([
-    expect.stringMatching(/new secrets.*line 1 has a name/),
-  ]);
+  expect(await endpoint.reload()).toEqual([expect.stringMatching(/new secrets.*line 1 /)]);
   expect(await readMetrics()).toContain('aep_reload_failed{files="secrets"} 1');
 
   await writeFile(file, 'green-llama\n');
   expect(await endpoint.reload()).toEqual([]);
   expect(await readMetrics()).toContain('aep_reload_failed{files="secrets"} 0');
+});
+
+it('only a start refuses a doubtful line, while a reload applies it and the others', async () => {
+  const text = 'DB_PASSWORD=green-llama\nab\ngray-wolf\n';
+  await expect(start(await newFile(text))).rejects.toThrow('line 1');
+
+  const { endpoint, hide, reloadWith } = await start(await newFile('blue-horse\n'));
+  await reloadWith(text);
+  expect(hide('blue-horse green-llama gray-wolf ab')).toBe('§ § § ab');
+  await expect(start(await newFile(text))).rejects.toThrow('line 1');
+
+  await endpoint.configure({ 'redact-file': await newFile('red-panda # new\n') });
+  expect(hide('red-panda')).toBe('§');
+  expect(await endpoint.reload()).toEqual([expect.stringMatching(/^(?!.*panda).*line 1/)]);
 });
 
 it('a variable in redact-env is refused if its value is too short to be removed', async () => {

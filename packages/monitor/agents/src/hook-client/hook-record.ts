@@ -17,7 +17,11 @@ import {
   isExpendable,
   MAX_PAUSE_S,
 } from '@aepkit/adapters/kit';
-import { readSecretLines, redactorOptions } from '@aepkit/config/internal/redaction';
+import {
+  findMisplacedSecrets,
+  readSecretList,
+  redactorOptions,
+} from '@aepkit/config/internal/redaction';
 import { SessionSecrets } from '@aepkit/redaction';
 import {
   type DrainOutcome,
@@ -41,6 +45,7 @@ import { captureOptions, type CaptureSettings } from './protocol/capture-options
 import { ARMED_FILE } from './protocol/pause-point.js';
 import { report } from './report.js';
 import { sendCall } from './send-call.js';
+import { saveSettingsProblem } from './settings-problem.js';
 import { monitorLog, startMonitor } from './start-monitor.js';
 
 export { loadAgent } from '../index.js';
@@ -71,7 +76,7 @@ export async function forwardRecord(
     return;
   }
   const { adapter: definition } = await loadAgent(caller);
-  const { options, filter } = loadCapturing(target);
+  const { options, filter } = await loadCapturing(target);
   // Records have no host, so any name will do. The monitor adds its own to the Events.
   const adapter = definition.create({ host: 'localhost', ...options, secrets });
   const deadline = Date.now() + target.timeoutMs;
@@ -143,9 +148,11 @@ async function addToSpool({ agent, target }: HookCall, line: SpoolLine): Promise
 }
 
 /** Records a lost call for `aep doctor`. Never rejects. */
-export function countLostCall({ folder }: HookTarget, reason: string): Promise<void> {
-  return countLostCalls(folder ?? hookFolder(process.env.AEP_DATA), 1, reason);
+export function countLostCall(target: HookTarget, reason: string): Promise<void> {
+  return countLostCalls(folderOf(target), 1, reason);
 }
+
+const folderOf = ({ folder }: HookTarget): string => folder ?? hookFolder(process.env.AEP_DATA);
 
 /** Resolves a request's paths here, since a remote monitor can't. */
 async function resolveRequestPaths(record: HookRecord): Promise<HookRecord> {
@@ -236,22 +243,35 @@ interface Capturing {
 }
 
 /** Fails closed: with an invalid setting, the call is stored without content. */
-function loadCapturing({ capture, monitorCapture }: HookTarget): Capturing {
+async function loadCapturing(target: HookTarget): Promise<Capturing> {
+  const { capture, monitorCapture } = target;
+  // The monitor has checked its own variables, which needn't be set here.
+  const misplaced = findMisplacedSecrets(capture);
+  const problems = [...misplaced.problems];
+
+  /** The file may be a pipe, which can only be read once. */
+  function withFileSecrets(settings: CaptureSettings): CaptureSettings {
+    const file = settings['redact-file'];
+    const list = file === undefined ? undefined : readSecretList(file);
+    problems.push(...(list?.problems.slice(0, 1) ?? []));
+    return { ...settings, fileSecrets: [...misplaced.secrets, ...(list?.secrets ?? [])] };
+  }
+
+  let capturing: Capturing = { options: { ceiling: 'none' }, filter: (record) => record };
   try {
     const own = withFileSecrets(capture);
     const others = monitorCapture === undefined ? [] : [withFileSecrets(monitorCapture)];
     const filter = createRecordFilter(redactorOptions(own, ...others));
-    return { options: captureOptions(own, ...others), filter };
+    capturing = { options: captureOptions(own, ...others), filter };
   } catch (error) {
-    report(error);
-    return { options: { ceiling: 'none' }, filter: (record) => record };
+    problems.unshift(`${errorMessage(error)}. The call was stored without content`);
   }
-}
-
-/** The file may be a pipe, which can only be read once. */
-function withFileSecrets(settings: CaptureSettings): CaptureSettings {
-  const file = settings['redact-file'];
-  return { ...settings, fileSecrets: file === undefined ? [] : readSecretLines(file) };
+  const [problem] = problems;
+  if (problem !== undefined) {
+    report(problem);
+    await saveSettingsProblem(folderOf(target), problem);
+  }
+  return capturing;
 }
 
 /**

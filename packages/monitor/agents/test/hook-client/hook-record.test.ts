@@ -1,4 +1,5 @@
 import { once } from 'node:events';
+import { mkdir, writeFile } from 'node:fs/promises';
 import { createServer } from 'node:http';
 import { connect } from 'node:net';
 import { text } from 'node:stream/consumers';
@@ -11,6 +12,7 @@ import { expect, it, onTestFinished, vi } from 'vitest';
 
 import { forwardRecord } from '../../src/hook-client/hook-record.js';
 import { findHookTarget, type HookCall } from '../../src/hook-client/hook-target.js';
+import { readSettingsProblem } from '../../src/hook-client/settings-problem.js';
 
 /** A monitor that lets no request wait gets it again as an ordinary call. */
 const REFUSAL = '{"error":"invalid-record","detail":""}';
@@ -110,4 +112,22 @@ it('at full, a record loses the listed secrets and their digest, and nothing els
   expect(listed).not.toMatch(/blue-horse|args_digest/);
   expect(await call('deploy')).toContain('args_digest');
   expect(await call('deploy blue-horse', 'PermissionRequest', 60_000)).not.toContain('blue-horse');
+});
+
+it.each([
+  ['a doubtful line', 'gray-wolf\nDB_PASSWORD=blue-horse', {}, /line 2/],
+  ['a secret for a name', 'gray-wolf', { AEP_REDACT_ENV: 'blue-horse' }, /redact-env/],
+  ['nothing wrong', 'gray-wolf\nblue-horse', {}, /^none$/],
+])('with %s, a hook removes every secret, and notes any problem', async (_, list, env, problem) => {
+  await using dir = await tempDir();
+  await mkdir(dir.file('hook'));
+  await writeFile(dir.file('secrets'), list);
+  const prompt = 'use gray-wolf or blue-horse';
+  const payload = { session_id: createId(), hook_event_name: 'UserPromptSubmit', cwd: '/', prompt };
+  const settings = { AEP_DATA: dir.path, AEP_REDACT_FILE: dir.file('secrets'), ...env };
+
+  expect(await send(payload, { settings })).toContain('use [REDACTED:secret] or [REDACTED:secret]');
+  const noted = readSettingsProblem(dir.file('hook'))?.problem ?? 'none';
+  expect(noted).toMatch(problem);
+  expect(noted).not.toContain('horse');
 });

@@ -30,19 +30,14 @@ const MAX_SUGGESTIONS = 12;
  */
 export function listCommand(name: string) {
   return clientCommand(name)
-    .option(
-      '--project <project>',
-      'Only this project: its name, or a path in it, such as .',
-      nonEmpty,
-    )
-    .option('--branch <name>', 'Only sessions that worked on this Git branch', nonEmpty)
+    .option('--project <project>', 'Only this project: its name, or a path in it, such as .')
+    .option('--branch <name>', 'Only sessions that worked on this Git branch')
     .option('--agent <names>', `Only these agents, such as ${EXAMPLE_AGENT.name}`, commaList)
     .option('--outcome <outcomes>', `Only these: ${STATES.join(', ')}`, parseOutcomes)
-    .option('--person <name>', 'Only sessions of this person or token', nonEmpty)
+    .option('--person <name>', 'Only sessions of this person or token')
     .option(
       '--folder <path>',
       'Only sessions that started in this folder, below it, or in its worktrees',
-      nonEmpty,
     );
 }
 
@@ -52,14 +47,10 @@ export type FilterFlags = FlagsOf<typeof listCommand> & {
   readonly until?: number | undefined;
 };
 
-/** An unset variable in a script would otherwise select everything, or the current folder. */
-function nonEmpty(value: string): string {
-  if (value.trim() === '') throw new InvalidArgumentError('It must not be empty.');
-  return value;
-}
-
 function commaList(value: string, previous: readonly string[] | undefined): string[] {
-  return [...(previous ?? []), ...value.split(',').map((word) => nonEmpty(word).trim())];
+  const words = value.split(',').map((word) => word.trim());
+  if (words.includes('')) throw new InvalidArgumentError('A name must not be empty.');
+  return [...(previous ?? []), ...words];
 }
 
 function parseOutcomes(value: string, previous: readonly ListState[] | undefined): ListState[] {

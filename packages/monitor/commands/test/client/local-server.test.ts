@@ -87,6 +87,18 @@ describe('findEndpoint', () => {
     await expect(findEndpoint(context, { url: OWN_URL })).rejects.toThrow('visible ASCII');
   });
 
+  it("never uses the owner's key in place of a variable that is empty or damaged", async () => {
+    await using home = await tempDir();
+    await writeFile(home.file('owner-token'), owner(), { mode: 0o600 });
+    const findWith = (env: Record<string, string>) => find({}, { AEP_DATA: home.path, ...env });
+    for (const name of ['AEP_TOKEN', 'AEP_URL', 'AEP_DATA']) {
+      await expect(findWith({ [name]: '' })).rejects.toThrow(`${name} is empty`);
+    }
+    for (const token of [CREATED.slice(0, -1), `"${CREATED}"`]) {
+      expect(await findWith({ AEP_TOKEN: token })).toMatchObject({ token });
+    }
+  });
+
   it("uses the owner's key for your own server, and AEP_TOKEN for others", async () => {
     await using home = await tempDir();
     await writeFile(home.file('owner-token'), owner(), { mode: 0o600 });

@@ -10,6 +10,7 @@ export const hookSettings = {
     help: 'Folder where hooks that use `AEP_URL` queue their calls while the monitor is down, or `off` to ignore it. All other hooks use the data folder.',
   }),
   capture: choice({
+    guardsAccess: true,
     values: ['default', 'none', 'metadata', 'redacted', 'full'],
     default: 'default',
     live: true,
@@ -17,6 +18,7 @@ export const hookSettings = {
     help: 'How much content to store. `redacted` keeps text with secrets removed. `default` keeps names and numbers, plus permission prompts and folder names, which `metadata` also omits.',
   }),
   'capture-category': list({
+    guardsAccess: true,
     live: true,
     help: 'Overrides the capture level by Event category, such as `tool=redacted,attention=metadata`.',
   }),

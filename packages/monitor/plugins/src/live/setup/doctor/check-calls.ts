@@ -1,12 +1,12 @@
 import { hookFolder } from '@aepkit/agents/folders';
-import { findSpools, readSpoolStats } from '@aepkit/agents/hook-client';
+import { findSpools, readSettingsProblem, readSpoolStats } from '@aepkit/agents/hook-client';
 import { lostCalls } from '@aepkit/agents/lost-calls';
 import { dataFolder } from '@aepkit/config/internal/folders';
 import { formatDuration } from '@aepkit/model/activity';
 import { type Finding, ok, warning } from '@aepkit/plugin/doctor';
 import { formatCount } from '@aepkit/utils';
 
-/** Reports hook calls that are still spooled, or were lost. */
+/** Reports hook calls that are still spooled, were lost, or had a problem with their settings. */
 export async function* checkCalls(dataPath = dataFolder()): AsyncGenerator<Finding> {
   const lost = lostCalls(hookFolder(dataPath));
   const fillGaps =
@@ -16,6 +16,13 @@ export async function* checkCalls(dataPath = dataFolder()): AsyncGenerator<Findi
     const calls = formatCount(lost.count, 'hook call');
     const age = formatDuration(Date.now() - lost.time);
     yield warning(`lost ${calls}, most recently ${age} ago: ${lost.reason}`, fillGaps);
+  }
+  const settings = readSettingsProblem(hookFolder(dataPath));
+  if (settings !== undefined) {
+    yield warning(
+      `a hook had a problem with its settings ${formatDuration(settings.ageMs)} ago: ${settings.problem}`,
+      "Check the AEP_ variables in your agent's environment, and the monitor's settings. This warning ends a day after the last such call.",
+    );
   }
   for (const { target, path } of await findSpools(dataPath)) {
     const { lines, dropped } = await readSpoolStats(path);
