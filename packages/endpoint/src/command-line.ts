@@ -89,7 +89,7 @@ function combine(key: string, values: readonly unknown[], setting: Setting | und
   const problem = findFlagProblem(key, values, { isList });
   if (problem !== undefined) throw new ConfigError('invalid-value', key, 'flag', problem);
   if (!isList) return values.at(-1);
-  return values.flatMap((text) => (typeof text === 'string' ? setting?.parseText(text) : []));
+  return values.flatMap((text) => (typeof text === 'string' ? setting.parseText(text) : []));
 }
 
 function parse(config: Parameters<typeof parseArgs>[0]): Record<string, unknown> {

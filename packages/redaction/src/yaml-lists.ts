@@ -35,18 +35,34 @@ export interface ListItem extends Span {
 /** Reads the scalars in the list whose key ends at `offset`. */
 export function readListItems(text: string, offset: number): ListItem[] {
   const block = matchAt(BLOCK_START, text, offset);
-  const pattern = block === null ? FLOW_ITEM : BLOCK_ITEM;
-  const start = block === null ? matchEnd(FLOW_START, text, offset) : offset + block[0].length;
+  if (block !== null) return readBlock(text, offset + block[0].length, block.groups?.indent);
+  const start = matchEnd(FLOW_START, text, offset);
+  return start === undefined ? [] : readFlow(text, start);
+}
+
+function readBlock(text: string, start: number, indent: string | undefined): ListItem[] {
   const items: ListItem[] = [];
-  let match = start === undefined ? null : matchAt(pattern, text, start);
-  // An item of a flow list has no indentation, and one that is further left belongs to a parent.
-  while (match !== null && match.groups?.indent === block?.groups?.indent) {
-    const { double, single, plain } = match.indices?.groups ?? {};
-    const range = double ?? single ?? plain;
-    const isLiteral = block !== null || plain === undefined;
-    if (range !== undefined) items.push({ start: range[0], end: range[1], isLiteral });
-    if (block === null && items.length === MAX_FLOW_ITEMS) break;
-    match = matchAt(pattern, text, match.index + match[0].length);
+  let match = matchAt(BLOCK_ITEM, text, start);
+  // An item that is further left belongs to a parent.
+  while (match !== null && match.groups?.indent === indent) {
+    items.push(...scalarOf(match, true));
+    match = BLOCK_ITEM.exec(text);
   }
   return items;
+}
+
+function readFlow(text: string, start: number): ListItem[] {
+  const items: ListItem[] = [];
+  let match = matchAt(FLOW_ITEM, text, start);
+  while (match !== null && items.length < MAX_FLOW_ITEMS) {
+    items.push(...scalarOf(match, match.groups?.plain === undefined));
+    match = FLOW_ITEM.exec(text);
+  }
+  return items;
+}
+
+function scalarOf({ indices }: RegExpExecArray, isLiteral: boolean): ListItem[] {
+  const { double, single, plain } = indices?.groups ?? {};
+  const range = double ?? single ?? plain;
+  return range === undefined ? [] : [{ start: range[0], end: range[1], isLiteral }];
 }
