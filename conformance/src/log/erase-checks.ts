@@ -110,6 +110,32 @@ export const ERASE_CHECKS: readonly LogCheck[] = [
     },
   },
   {
+    name: 'erase-slash',
+    rule: 'A prefix means the same with and without its slash, but a second slash is part of it',
+    needs: 'erase',
+    async run(log, trial) {
+      const { session } = trial;
+      const offset = log.offset();
+      const events = ['0', '', '/a', '/', '//a'].flatMap((end, index) =>
+        trial
+          .events(index)
+          .map((wire) => variant(withText(wire), { session: session + end, seq: 0 })),
+      );
+      await log.append(events);
+      for (const prefix of [session, `${session}/`]) {
+        deepStrictEqual(await log.erase?.(prefix, { dryRun: true }), { events: 4, sessions: 4 });
+      }
+      for (const [end, kept] of [
+        ['//', 3],
+        ['/', 1],
+      ] as const) {
+        deepStrictEqual(await log.erase?.(session + end), { events: 2, sessions: 2 });
+        const expected = events.map((wire, index) => (index < kept ? wire : lower(wire)));
+        deepStrictEqual(await readTexts(log, trial, offset), textsOf(expected));
+      }
+    },
+  },
+  {
     name: 'erase-overlap',
     rule: 'Appends and replays that overlap with an erasure lose nothing',
     needs: 'erase',

@@ -108,6 +108,7 @@ export const KEEP_CHECKS: readonly LogCheck[] = [
       const sessions = new Set(events.filter((_, index) => index % 2 === 0).map(sessionOf));
       const hints = [
         ...prefixes.map((prefix) => ({ sessionPrefixes: [prefix] })),
+        ...['/', '//'].map((end) => ({ sessionPrefixes: [trial.session + end] })),
         { sessionPrefixes: prefixes },
         { sessionPrefixes: prefixes, sessions },
       ];

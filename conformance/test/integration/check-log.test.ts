@@ -39,7 +39,15 @@ const DURABLE = [
   'old-session',
 ];
 const DUPLICATES = ['old-duplicates', 'late-duplicates'];
-const OPERATING = ['names', 'names-race', 'find-time', 'erase', 'erase-prefixes', 'erase-overlap'];
+const OPERATING = [
+  'names',
+  'names-race',
+  'find-time',
+  'erase',
+  'erase-prefixes',
+  'erase-slash',
+  'erase-overlap',
+];
 
 const EXAMPLE = '../../../docs/examples/toy-log/index.js';
 const toy = (await import(/* @vite-ignore */ EXAMPLE)) as {
@@ -149,7 +157,7 @@ function erasing(
   };
 }
 
-it.each(['erase', 'erase-prefixes', 'erase-overlap'])(
+it.each(['erase', 'erase-prefixes', 'erase-slash', 'erase-overlap'])(
   'the check %s passes a log in memory that erases',
   async (name) => {
     const log = memoryLog();
@@ -243,6 +251,10 @@ it.each<[string, (log: EventLog) => Partial<EventLog>]>([
   ['erase', (log) => erasing(log, { keepsText: true })],
   ['erase', (log) => erasing(log, { ignoresDryRun: true })],
   ['erase-prefixes', (log) => erasing(log, { covers: (name, start) => name.startsWith(start) })],
+  [
+    'erase-slash',
+    (log) => erasing(log, { covers: (name, start) => `${name}/`.startsWith(`${start}/`) }),
+  ],
   ['erase-overlap', (log) => erasing(log, { keepsText: true })],
   ['names-race', () => ({ names: racyNames() })],
   ['find-time', () => ({ findTime: async () => Date.now() })],

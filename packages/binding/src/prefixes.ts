@@ -1,4 +1,5 @@
 // The aepkit extension for reading sessions by prefix, specified in spec/aepkit-prefixes.md.
+import { normalizePrefix } from '@aepkit/envelope/internal';
 import { isNonEmptyString } from '@aepkit/utils';
 
 /** The extension's name in `capabilities.experimental`, `subscribe` frames and SSE queries. */
@@ -11,10 +12,10 @@ const MAX_PREFIXES = 100;
 // eslint-disable-next-line @typescript-eslint/no-inferrable-types -- isolatedDeclarations needs it
 export const PREFIXES_SHAPE: string = `a list of 1 to ${MAX_PREFIXES} non-empty strings`;
 
-/** Returns the prefixes as `hasSessionPrefix` takes them, or `undefined` if they're malformed. */
+/** Returns the prefixes normalized, or `undefined` if they're malformed. */
 export function parsePrefixes(value: unknown): string[] | undefined {
   if (!Array.isArray(value) || value.length === 0 || value.length > MAX_PREFIXES) return undefined;
   const prefixes = value.filter(isNonEmptyString).filter((prefix) => prefix.isWellFormed());
   if (prefixes.length < value.length) return undefined;
-  return prefixes.map((prefix) => prefix.replace(/\/$/, ''));
+  return prefixes.map(normalizePrefix);
 }

@@ -1,6 +1,6 @@
 import { parsePrefixes, PREFIXES_SHAPE } from '@aepkit/binding/internal';
 import type { WireEvent } from '@aepkit/envelope';
-import { hasSessionPrefix, headOf } from '@aepkit/envelope/internal';
+import { hasSessionPrefix, headOf, isExplicitPrefix } from '@aepkit/envelope/internal';
 
 import { type filterCommand, type FlagsOf, toFilter, UsageError } from './command.js';
 import type { Context } from './context.js';
@@ -27,7 +27,7 @@ export async function selectEvents(
   context?: Context,
 ): Promise<EventSelection> {
   const { session = [], ...others } = flags;
-  const given = session.filter((name) => name.endsWith('/'));
+  const given = session.filter(isExplicitPrefix);
   const named = { ...others, session: session.filter((name) => !given.includes(name)) };
   const { session: names } = context === undefined ? named : await expandSessionIds(context, named);
   if (given.length === 0) {
@@ -37,8 +37,7 @@ export async function selectEvents(
 
   // A filter would intersect the names with the prefixes, so they travel as prefixes too.
   const prefix = [...given, ...names];
-  const prefixes = parsePrefixes(prefix)?.slice(0, given.length);
-  if (prefixes === undefined) {
+  if (parsePrefixes(prefix) === undefined) {
     throw new UsageError(`with a prefix, the values of --session must be ${PREFIXES_SHAPE}`);
   }
   return {
@@ -46,7 +45,7 @@ export async function selectEvents(
     prefix,
     isInSessions(wire) {
       const { session: name } = headOf(wire);
-      return hasSessionPrefix(name, prefixes) || (name !== undefined && names.includes(name));
+      return hasSessionPrefix(name, given) || (name !== undefined && names.includes(name));
     },
   };
 }

@@ -1,3 +1,5 @@
+import { prefixRoot } from '@aepkit/envelope/internal';
+
 /** Longer names share the key of their first segments, so that slashes can't multiply the work. */
 const MAX_SEGMENTS = 3;
 
@@ -15,7 +17,7 @@ export function enclosingKeys(session: string): string[] {
 
 /** Returns a prefix's key, which is among the `sessionKeys` of every session under it. */
 export function prefixKey(prefix: string): string {
-  return prefix.split('/', MAX_SEGMENTS).join('/');
+  return prefixRoot(prefix).split('/', MAX_SEGMENTS).join('/');
 }
 
 /**

@@ -28,8 +28,8 @@ export interface ReplayHint {
   /** The only sessions of interest. */
   readonly sessions?: ReadonlySet<string>;
   /**
-   * Only sessions under one of these prefixes are wanted, so a log may skip the others. `kim`
-   * covers `kim` and `kim/…`, but not `kimberly`.
+   * Only sessions under one of these prefixes are wanted, so a log may skip the others. `kim` and
+   * `kim/` both cover `kim` and `kim/…`, but not `kimberly`.
    */
   readonly sessionPrefixes?: readonly string[];
   /**

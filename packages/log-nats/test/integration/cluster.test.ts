@@ -38,6 +38,7 @@ describe('a cluster of three servers', () => {
       { name: 'late-duplicates', result: 'skipped' },
       { name: 'erase', result: 'skipped' },
       { name: 'erase-prefixes', result: 'skipped' },
+      { name: 'erase-slash', result: 'skipped' },
       { name: 'erase-overlap', result: 'skipped' },
     ]);
     const { streams } = await administer(nats);

@@ -1,6 +1,5 @@
 import { mayAccess, mayAccessSender, type Principal } from '@aepkit/access';
 import { parseFilter } from '@aepkit/attr-match';
-import { parsePrefixes } from '@aepkit/binding/internal';
 import { hasSessionPrefix } from '@aepkit/envelope/internal';
 import type { ReadableLog } from '@aepkit/plugin';
 
@@ -14,7 +13,7 @@ export function createMatcher(
   caller: Principal,
 ): Handled['matches'] {
   const filter = parseFilter(selection.filter);
-  const prefixes = parsePrefixes(selection.prefixes);
+  const { prefixes } = selection;
   const owners = new Map<string, string | undefined>();
   return async (event) => {
     const { session = '' } = event;

@@ -1,5 +1,6 @@
 import { parsePrefixes, PREFIXES_SHAPE } from '@aepkit/binding/internal';
 import type { Checksum } from '@aepkit/client/internal';
+import { prefixRoot } from '@aepkit/envelope/internal';
 import { toFilter } from '@aepkit/hub/internal';
 import { isCount, own } from '@aepkit/utils';
 
@@ -36,7 +37,8 @@ export function parseSelection({ filter = '{}', prefixes }: Body): Selection {
 
 function sortPrefixes(value: unknown): string[] {
   const prefixes = parsePrefixes(value);
-  if (prefixes !== undefined) return [...new Set(prefixes)].sort().map((prefix) => `${prefix}/`);
+  if (prefixes !== undefined)
+    return [...new Set(prefixes.map(prefixRoot))].sort().map((root) => `${root}/`);
   throw httpError('invalid-request', `prefixes must be ${PREFIXES_SHAPE}`);
 }
 
