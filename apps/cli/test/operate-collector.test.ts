@@ -88,6 +88,10 @@ it('erase says how much it will erase, and needs a yes', async () => {
   expect((await aep.call(['erase', 'cust-7/', '--yes', '--json'])).stdout).toBe(
     '{"events":0,"sessions":0}\n',
   );
+  expect(await aep.call(['erase', 'cust-7\r', '--yes'])).toMatchObject({
+    code: 1,
+    stderr: expect.stringContaining('"cust-7\\r"'),
+  });
   for (const prefix of ['', 'cust-70/*']) {
     expect(await aep.call(['erase', prefix, '--yes'])).toMatchObject({ code: 2 });
   }

@@ -13,6 +13,7 @@ const STATUSES = {
   'not-offered': 400,
   forbidden: 403,
   'unknown-consumer': 404,
+  'unknown-prefix': 404,
   'method-not-allowed': 405,
   'filter-changed': 409,
   'too-many-consumers': 409,

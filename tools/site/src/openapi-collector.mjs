@@ -96,6 +96,7 @@ const erase = {
     200: success('What was erased.', 'Erased'),
     ...REFUSALS,
     403: refusal("The caller isn't the owner."),
+    404: refusal('No stored session is under the prefix (`unknown-prefix`).'),
     413: TOO_LARGE,
   },
 };

@@ -3,6 +3,7 @@ import '@aepkit/testkit/home-guard';
 
 import { COLLECTOR } from '@aepkit/collector/internal';
 import { startPlugins } from '@aepkit/endpoint/testing';
+import { buildWire } from '@aepkit/testkit';
 import { Ajv2020 } from 'ajv/dist/2020.js';
 import { afterAll, expect, it, vi } from 'vitest';
 
@@ -20,13 +21,14 @@ const plugins = COLLECTOR.plugins.filter(({ name }) => ['consumers', 'erase'].in
 const collector = await startPlugins(plugins, { store: COLLECTOR.store });
 afterAll(() => collector.close());
 const { events: log } = collector.host.store;
+await log.append([buildWire({ session: 'cust-7/a' })]);
 
 const COMMON = {
   200: {},
   400: { name: '-', body: [] },
   401: { as: 'anonymous', headers: { authorization: 'Bearer a-token-that-nobody-has-made' } },
   403: { as: { scopes: ['emit'] } },
-  404: { name: 'unknown' },
+  404: { name: 'unknown', prefix: 'unknown' },
   409: { body: { filter: { type: 'tool.*' } } },
   413: { body: 'x'.repeat(70_000) },
   503: { isBroken: true },
@@ -44,8 +46,9 @@ const cases = Object.entries(COLLECTOR_PATHS).flatMap(([path, methods]) =>
 it.each(cases)('%s %s answers %s as described', async (method, path, status, { content }) => {
   const selection = { prefixes: ['cust-7'] };
   const { body: place } = await collector.call('POST /consumers?name=w', { body: selection });
-  const bodies = { POST: path === '/erase' ? { prefix: 'cust-7' } : selection, PUT: place };
-  const { name = 'w', isBroken, body = bodies[method], ...options } = COMMON[status];
+  const { prefix = 'cust-7', ...common } = COMMON[status];
+  const bodies = { POST: path === '/erase' ? { prefix } : selection, PUT: place };
+  const { name = 'w', isBroken, body = bodies[method], ...options } = common;
   const members = isBroken
     ? [
         [log, 'erase'],

@@ -1,11 +1,13 @@
 import { createInterface } from 'node:readline';
 
+import { prefixRoot } from '@aepkit/envelope/internal';
 import { formatCount, own, quoteWord } from '@aepkit/utils';
 
 import { clientCommand, CliError, UsageError } from '../command.js';
 import type { Context } from '../context.js';
 import { type Endpoint, findEndpoint } from '../endpoint.js';
 import { callRoute } from '../request.js';
+import { escapeText } from '../terminal.js';
 
 /** A large customer's erasure can rewrite the whole store. */
 const TIMEOUT_MS = 3_600_000;
@@ -24,11 +26,11 @@ export function eraseCommand(context: Context) {
     .option('--yes', "Don't ask for confirmation")
     .addHelpText(
       'after',
-      "\nRun it as the collector's user, with its data folder. No token may erase.\n\nExample: aep erase cust-7/",
+      "\nRun it as the collector's user, with its data folder. No token may erase.\nIt fails if no session is under the prefix, but is safe to repeat.\n\nExample: aep erase cust-7/",
     )
     .action(async (prefix, flags) => {
       // An unset variable in a script gives one of these, and a pattern would erase nothing.
-      if (prefix === '' || prefix === '/' || prefix.endsWith('*')) {
+      if (prefixRoot(prefix) === '' || prefix.endsWith('*')) {
         throw new UsageError('give a prefix such as cust-7/, without a *');
       }
       const endpoint = await findEndpoint(context, flags);
@@ -55,7 +57,7 @@ async function count(context: Context, endpoint: Endpoint, prefix: string): Prom
   } catch (error) {
     const isOffered = own(own(error, 'cause'), 'error') !== 'not-offered';
     if (isOffered || (await context.local?.hasHistory()) !== true) throw error;
-    const command = `aep history delete ${quoteWord(prefix.replace(/\/?$/, '/'))}`;
+    const command = `aep history delete ${quoteWord(`${prefixRoot(prefix)}/`)}`;
     throw new CliError(`the monitor deletes whole sessions instead. Run: ${command}`);
   }
 }
@@ -83,6 +85,6 @@ function describe({ events, sessions }: Erased): string {
 
 function summarize(erased: Erased, prefix: string): string {
   return erased.events === 0
-    ? `No Event under ${quoteWord(prefix)} has data to erase.`
+    ? `No Event under ${escapeText(quoteWord(prefix))} has data to erase.`
     : `Erased the data of ${describe(erased)}.`;
 }

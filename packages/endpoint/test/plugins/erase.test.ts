@@ -3,6 +3,7 @@ import '@aepkit/testkit/home-guard';
 import { dataSettings } from '@aepkit/config/internal';
 import { type EventLog, LogError, memoryLog } from '@aepkit/hub';
 import { SILENT_LOGGER } from '@aepkit/server/internal/wiring';
+import { buildWire } from '@aepkit/testkit';
 import { expect, it, onTestFinished, vi } from 'vitest';
 
 import { erasePlugin } from '../../src/plugins/erase.js';
@@ -24,7 +25,7 @@ async function setup({ canErase = true } = {}) {
   warn.mockClear();
   const call = (body: unknown, as?: Caller, headers?: Record<string, string>) =>
     endpoint.call('POST /erase', { body, as, headers });
-  return { call, erase, warn };
+  return { call, erase, events, warn };
 }
 
 it('the owner erases a prefix, with or without its slash, and only that is logged', async () => {
@@ -37,6 +38,19 @@ it('the owner erases a prefix, with or without its slash, and only that is logge
     ['cust-7', { dryRun: false }],
   ]);
   expect(warn).toHaveBeenLastCalledWith({ prefix: 'cust-7', ...ERASED }, expect.any(String));
+});
+
+it('erasing again succeeds, but a prefix without any session is refused', async () => {
+  const { call, erase, events } = await setup();
+  await events.append([buildWire({ session: 'cust-7/a' })]);
+  erase.mockResolvedValue({ events: 0, sessions: 0 });
+  expect(await call({ prefix: 'cust-7/' })).toMatchObject({ status: 200 });
+  for (const prefix of ['cust', 'Cust-7', 'cust-7//', 'cust-7 ']) {
+    expect(await call({ prefix })).toMatchObject({
+      status: 404,
+      body: { error: 'unknown-prefix' },
+    });
+  }
 });
 
 it('no token may erase, nor the one in the file that agents can read', async () => {
@@ -64,7 +78,7 @@ it("a log that can't erase refuses, with the reason", async () => {
   const { call } = await setup({ canErase: false });
   expect((await call({ prefix: 'cust-7' })).body).toEqual({
     error: 'not-offered',
-    detail: expect.stringContaining("JetStream can't change a stored message"),
+    detail: expect.stringContaining('--store-days'),
   });
 });
 
