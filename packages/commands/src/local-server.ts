@@ -32,7 +32,7 @@ export interface LocalServer {
   hasHistory(): Promise<boolean>;
   /** Returns what to try when a server doesn't respond. */
   unreachableAdvice(): string;
-  /** Expands a session id prefix. Returns an unknown id unchanged. */
+  /** Expands a session's number or short id. Returns an unknown id unchanged. */
   expandId(id: string, flags: { readonly url?: string | undefined }): Promise<string>;
   /**
    * Returns a function that reduces an Event to what the caller may see with the user's token, or

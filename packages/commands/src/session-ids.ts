@@ -1,7 +1,7 @@
 import type { Context } from './context.js';
 import type { EndpointFlags } from './endpoint.js';
 
-/** Expands each id prefix in `--session` to the full id. */
+/** Expands each number or short id in `--session` to the full id. */
 export async function expandSessionIds<
   Flags extends EndpointFlags & { readonly session?: string[] },
 >({ local }: Context, flags: Flags): Promise<Flags> {

@@ -64,7 +64,7 @@ export function findLocalServer(context: MonitorContext): LocalServer {
         : 'Is it running? If it has its own --data, set AEP_DATA. For a relay or any other server, pass --url or set AEP_URL. Otherwise, start a collector, or run: aep monitor',
     async expandId(id, flags) {
       const { HistoryClient } = await import('./history-client.js');
-      return await new HistoryClient(context, flags).expandId(id);
+      return await new HistoryClient(context, flags).expandId(id, 'id');
     },
     async createScopeFilter(source) {
       if (findRunningAgent() === undefined) return undefined;

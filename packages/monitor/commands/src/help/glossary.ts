@@ -4,7 +4,7 @@ import { EXAMPLE_AGENT } from '@aepkit/agents/example';
 export const WORDS: Readonly<Record<string, string>> = {
   agent: `A program that writes code with a model, such as ${EXAMPLE_AGENT.title}. To connect yours, run: aep setup`,
   session:
-    'One conversation with an agent. Commands take its number, the start of its id, or words from its title. To list sessions, run: aep sessions',
+    'One conversation with an agent. Commands take its number, its id or the start of its UUID, or words from its title. To list sessions, run: aep sessions',
   turn: "One prompt and all the work that follows it. To see a session's turns, run: aep show SESSION",
   run: "The protocol's name for a turn: one prompt and all the work that follows it.",
   'tool-call': 'One use of a tool by an agent, such as a shell command or an edit.',

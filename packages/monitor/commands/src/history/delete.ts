@@ -9,9 +9,9 @@ import {
   pastTime,
   UsageError,
 } from '@aepkit/commands';
-import { hasSessionPrefix } from '@aepkit/envelope/internal';
+import { hasSessionPrefix, isExplicitPrefix, prefixRoot } from '@aepkit/envelope/internal';
 import type { Deleted, Session } from '@aepkit/model/api';
-import { defined, formatCount, quoteWord } from '@aepkit/utils';
+import { defined, formatCount } from '@aepkit/utils';
 import { InvalidArgumentError } from '@commander-js/extra-typings';
 
 import { connect, type ConnectOptions } from '../client/api.js';
@@ -19,7 +19,6 @@ import { HistoryClient } from '../client/history-client.js';
 import type { MonitorContext } from '../context.js';
 import { confirm } from '../prompts.js';
 import { toSessionFilter } from '../sessions/filter.js';
-import { SESSION_HELP } from '../sessions/pick-session.js';
 import { sessionTable } from '../sessions/session-text.js';
 
 /** The timeout is generous: deleting takes about a second per gigabyte. */
@@ -33,7 +32,10 @@ export function deleteCommand(context: MonitorContext) {
     .description(
       "Delete sessions and everything aepkit has stored about them. Your agents' own transcripts are kept.",
     )
-    .argument('[session...]', `${SESSION_HELP}. Or all under a prefix, such as cust-7/`)
+    .argument(
+      '[session...]',
+      "The session's number or whole id. Or all under a prefix, such as cust-7/",
+    )
     .option('--project <project>', 'All sessions of this project: its name, or a path in it')
     .option('--folder <path>', 'All sessions in this folder, below it, or in its worktrees')
     .option('--agent <agent>', `All sessions of this agent, such as ${EXAMPLE_AGENT.name}`)
@@ -47,15 +49,20 @@ export function deleteCommand(context: MonitorContext) {
       'All sessions with no activity since this time: 2026-01-31, or 90d',
       parseBefore,
     )
-    .option('--yes', "Don't ask for confirmation")
+    .option('--yes', "Don't ask for confirmation, and take every name exactly")
     .addHelpText('after', '\nExample: aep history delete --folder ~/code/shop --before 30d');
   command.action((ids, flags) => deleteSessions(context, ids, flags));
   return command;
 }
 
-/** In the morning, `23:00` probably means yesterday, and every session is before tonight. */
 function parseBefore(text: string): number {
+  if (/^\d+ ?m[a-z]*$/i.test(text)) {
+    throw new InvalidArgumentError(
+      'Months and minutes are easy to confuse. Use days, hours or seconds, such as 180d or 360s.',
+    );
+  }
   const time = pastTime(text);
+  // In the morning, `23:00` probably means yesterday, and every session is before tonight.
   if (!/^\d\d:/.test(text) || time <= Date.now()) return time;
   throw new InvalidArgumentError(
     `That time is still to come. Add its day, as in "yesterday ${text}".`,
@@ -100,6 +107,7 @@ async function deleteSessions(
   if (project === '' || folder === '') {
     throw new UsageError(`--${folder === '' ? 'folder' : 'project'} must not be empty`);
   }
+  if (ids.some((id) => prefixRoot(id) === '')) throw new UsageError('a name must not be empty');
 
   const endpoint = await findEndpoint(context, flags);
   // Passing a URL disables the fallback to the data folder, which lacks any hook calls that are
@@ -121,12 +129,14 @@ async function selectSessions(
   flags: DeleteFlags,
 ): Promise<Session[]> {
   const { project, folder, agent, since, before } = flags;
+  // Without a prompt, nobody would see a wrong guess.
+  const isExact = flags.yes === true;
   const matches: Session[] = [];
   // Sequential, since the user may have to pick among matches.
-  for (const id of ids) matches.push(...(await findNamed(history, id)));
+  for (const id of ids) matches.push(...(await findNamed(history, id, isExact)));
   if (ids.length === 0) {
     await history.waitForRebuild();
-    const filter = await toSessionFilter(history, defined({ project, folder }));
+    const filter = await toSessionFilter(history, defined({ project, folder }), { isExact });
     // The list includes sessions that merely overlap the period, so filter those out.
     const candidates = await history.sessions({ ...filter, since, until: before, withEmpty: true });
     matches.push(
@@ -141,20 +151,16 @@ async function selectSessions(
   return [...byId.values()].filter((session) => agent === undefined || session.agent === agent);
 }
 
-/** A name that ends in a slash is a prefix. Without one, `cust-7` could select `cust-70/a`. */
-async function findNamed(history: HistoryClient, name: string): Promise<readonly Session[]> {
-  if (/.\/$/.test(name)) {
-    const prefix = name.slice(0, -1);
-    await history.waitForRebuild();
-    const candidates = await history.sessions({ prefix, withEmpty: true });
-    return candidates.filter(({ session }) => hasSessionPrefix(session, [prefix]));
-  }
-  const sessions = await history.find(name);
-  const [{ session }] = sessions;
-  if (!session.startsWith(name) || !session.includes('/', name.length)) return sessions;
-  throw new UsageError(
-    `${quoteWord(name)} is only the start of ${quoteWord(session)}. Give a whole id, or end a prefix with a slash`,
-  );
+async function findNamed(
+  history: HistoryClient,
+  name: string,
+  isExact: boolean,
+): Promise<readonly Session[]> {
+  if (!isExplicitPrefix(name))
+    return await history.find(name, { match: isExact ? 'exact' : 'title' });
+  await history.waitForRebuild();
+  const candidates = await history.sessions({ prefix: prefixRoot(name), withEmpty: true });
+  return candidates.filter(({ session }) => hasSessionPrefix(session, [name]));
 }
 
 /** Lists the sessions, and throws unless the user confirms. */

@@ -16,11 +16,13 @@ import {
 import { createMatcher, inBatches } from '@aepkit/commands/events';
 import { type Leftover, writeLogs } from '@aepkit/commands/logs';
 import { type Capture, CAPTURES, type WireEvent } from '@aepkit/envelope';
+import { headOf, isExplicitPrefix } from '@aepkit/envelope/internal';
 import { gateTrusted } from '@aepkit/taxonomy/internal';
 import { defined, formatCount } from '@aepkit/utils';
 import { Option } from '@commander-js/extra-typings';
 
 import { connect } from '../client/api.js';
+import { describeUnknown, HistoryClient } from '../client/history-client.js';
 import type { MonitorContext } from '../context.js';
 import type { Formatter } from './export-formats.js';
 
@@ -29,6 +31,9 @@ Examples: aep history export backup
           aep history export - --session s1 --since 7d > s1.jsonl
           aep history export backup --data ./history
           aep history export --format otlp-traces --since 7d > traces.jsonl`;
+
+const SESSION_HELP =
+  'Only this session, by its number or whole id, or all under a prefix such as cust-7/ (repeatable)';
 
 export function exportCommand(context: MonitorContext) {
   const command = filterCommand('export')
@@ -56,6 +61,9 @@ export function exportCommand(context: MonitorContext) {
     )
     .option('--force', 'Replace an earlier export in this folder')
     .addHelpText('after', EXAMPLES);
+  for (const option of command.options) {
+    if (option.long === '--session') option.description = SESSION_HELP;
+  }
   command.action((target, flags) =>
     exportEvents(context, target, flags, context.interruptSignal()),
   );
@@ -79,7 +87,8 @@ async function exportEvents(
   const { data, since, until, format, force = false } = flags;
   // AEP-0005 §3.3 sets the default for OTLP.
   const ceiling = flags.capture ?? (format?.startsWith('otlp-') === true ? 'metadata' : 'full');
-  const { filter, isInSessions } = await selectEvents(flags, context);
+  const { session, unknown } = await resolveSessions(context, flags);
+  const { filter, isInSessions } = await selectEvents({ ...flags, session });
   const selection = { filter, since, until };
   const events =
     data === undefined
@@ -93,10 +102,13 @@ async function exportEvents(
       signal.throwIfAborted();
       const batch = read.filter(isInSessions);
       if (batch.length === 0) continue;
+      if (unknown.size > 0) for (const wire of batch) unknown.delete(headOf(wire).session ?? '');
       count += batch.length;
       if (target !== '-') context.showProgress(formatCount(count, 'Event'));
       yield batch.map((wire) => gateTrusted(wire, ceiling));
     }
+    const [name] = unknown;
+    if (name !== undefined) throw new CliError(describeUnknown(name, 'exact'));
   }
 
   try {
@@ -122,6 +134,22 @@ async function exportEvents(
     const advice = isFull ? '. Free up some space, or choose another folder' : '';
     throw new CliError(`couldn't write the export: ${error.message}${advice}`);
   }
+}
+
+/**
+ * Turns the numbers in `--session` into ids. A name that's `unknown` to the session list may still
+ * have Events, as it does while an upgrade rebuilds that list.
+ */
+async function resolveSessions(context: MonitorContext, flags: ExportFlags) {
+  const history = new HistoryClient(context, flags);
+  const session: string[] = [];
+  const unknown = new Set<string>();
+  for (const name of flags.session ?? []) {
+    const id = isExplicitPrefix(name) ? name : (await history.lookUp(name, 'exact'))?.session;
+    if (id === undefined) unknown.add(name);
+    session.push(id ?? name);
+  }
+  return { session, unknown };
 }
 
 function checkFlags(target: string, { data, url, force, format }: ExportFlags): void {

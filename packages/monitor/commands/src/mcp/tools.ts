@@ -141,7 +141,7 @@ export const READ_INPUT = z.strictObject({
     .min(1)
     .max(200)
     .describe(
-      'Number or id of the session, the first characters of its id, or words from its title',
+      'Number or id of the session, the first characters of its UUID, or words from its title',
     ),
   at: z.string().max(200).optional().describe('`at` of a search result: read around it'),
   from: z

@@ -77,23 +77,30 @@ export function hasFilter(flags: FilterFlags): boolean {
 }
 
 /**
- * Converts flags to API parameters.
+ * Converts flags to API parameters. With `isExact`, a project needs its name as it's spelled, or the
+ * path of its own folder or a worktree.
  *
  * @throws {@link CliError} if no session has the given project, agent or person
  */
 export async function toSessionFilter(
   history: HistoryClient,
   flags: FilterFlags,
+  { isExact = false } = {},
 ): Promise<SessionFilter> {
   const { project, branch, agent, outcome, person, folder, since, until } = flags;
   checkPeriod(flags);
   const facets =
     (project ?? agent ?? person) === undefined
       ? undefined
-      : await history.call('GET /api/facets').catch(() => undefined);
+      : await history.call('GET /api/facets').catch((error: unknown) => {
+          // Without the list, one name could select several projects.
+          if (isExact) throw error;
+          return undefined;
+        });
   if (person !== undefined) await checkPerson(history, person, facets);
   return {
-    project: project === undefined ? undefined : await findProjectPaths(history, project, facets),
+    project:
+      project === undefined ? undefined : await findProjectPaths(history, project, facets, isExact),
     branch: branch === undefined ? undefined : [branch],
     agent: agent?.map((name) => resolveAgentName(name, facets)),
     folder: folder === undefined ? undefined : folderNames(history.resolvePath(folder)),
@@ -109,15 +116,26 @@ export async function findProjectAround(path: string): Promise<readonly string[]
   return folderNames((await findProject(path)).project);
 }
 
+/** Like {@link findProjectAround}, but a folder inside a project doesn't stand for all of it. */
+async function findProjectAt(path: string): Promise<readonly string[]> {
+  const { project, worktree } = await findProject(path);
+  if (folderNames(path).includes(worktree)) return folderNames(project);
+  throw new UsageError(
+    `${quoteWord(path)} is only a part of the project ${quoteWord(project)}. Give that path, or use --folder`,
+  );
+}
+
 async function findProjectPaths(
   history: HistoryClient,
   input: string,
   facets: Facets | undefined,
+  isExact: boolean,
 ): Promise<readonly string[]> {
   const projects = facets?.project ?? [];
   // A teammate's project isn't on this disk.
   if (projects.some(({ value }) => value === input)) return [input];
-  if (PATH.test(input)) return await findProjectAround(history.resolvePath(input));
+  const path = history.resolvePath(input);
+  if (PATH.test(input)) return await (isExact ? findProjectAt(path) : findProjectAround(path));
 
   const matches = projects.filter(({ value }) => isProjectNamed(value, input));
   const names = matches.map(({ name }) => name);
@@ -125,10 +143,14 @@ async function findProjectPaths(
     const problem = `${matches.length} projects are named ${quoteWord(input)}`;
     throw new UsageError(oneLine(`${problem}. Use one of: ${formatSuggestions(names)}`));
   }
-  if (matches.length === 0 && existsSync(history.resolvePath(input))) {
-    return await findProjectAround(history.resolvePath(input));
+  if (isExact) {
+    const [only] = matches;
+    const spelling = only?.value.normalize().replaceAll('\\', '/') ?? '';
+    if (only !== undefined && spelling.includes(input.normalize())) return [only.value];
+  } else {
+    if (matches.length === 0 && existsSync(path)) return await findProjectAround(path);
+    if (matches.length === 1 || projects.length === 0) return [input];
   }
-  if (matches.length === 1 || projects.length === 0) return [input];
   const knownNames = projects.map(({ name }) => name);
   throw notFound('project', input, knownNames);
 }
@@ -162,7 +184,8 @@ async function checkPerson(
 
 function notFound(kind: string, input: string, values: readonly string[]): CliError {
   const problem = `no session has the ${kind} ${quoteWord(input)}`;
-  return new UsageError(oneLine(`${problem}. Use one of: ${formatSuggestions(values)}`));
+  const advice = values.length === 0 ? '' : `. Use one of: ${formatSuggestions(values)}`;
+  return new UsageError(oneLine(problem + advice));
 }
 
 function formatSuggestions(values: readonly string[]): string {

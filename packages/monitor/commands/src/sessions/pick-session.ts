@@ -6,7 +6,8 @@ import { hasTerminal, type MonitorContext } from '../context.js';
 import { formatStatus } from './session-text.js';
 
 /** Help for an argument that names a session. */
-export const SESSION_HELP = "The session's number, the start of its id, or words from its title";
+export const SESSION_HELP =
+  "The session's number, its id or the start of its UUID, or words from its title";
 
 export const MAX_CHOICES = 15;
 const MAX_EXAMPLES = 5;

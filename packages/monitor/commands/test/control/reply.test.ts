@@ -32,7 +32,14 @@ async function reply(
   await using api = await fakeApi({
     'GET /api/sessions': () => ({
       now: 0,
-      sessions: [{ sessionId: 7, session: '3f2a-whole', name: 'Coupons', continuedIn }],
+      sessions: [
+        {
+          sessionId: 7,
+          session: '3f2a9c1e-7b4d-4e8a-9c55-0d1e2f3a4b5c',
+          name: 'Coupons',
+          continuedIn,
+        },
+      ],
     }),
     [`GET ${REPLIES}`]: (): ReplyState => {
       const initial: ReplyState = {

@@ -31,16 +31,13 @@ it('--before refuses a time of day that is still to come, but not one that has p
 });
 
 it.each([
-  ['cust-7/', ['cust-7/a', 'cust-70/a', 'cust-7'], [1, 3]],
-  ['cust-7', ['cust-70/a'], undefined],
-  ['cust-7/a', ['cust-7/a1b2'], [1]],
-])('%s among %j deletes %j', async (name, ids, sessionIds) => {
+  ['6m', 2],
+  ['6mo', 2],
+  ['360s', 0],
+  ['180d', 0],
+])('--before %s exits with %i, since an m could mean months', async (age, code) => {
   await using home = await tempDir();
-  const sessions = ids.map((session, index) => ({ sessionId: index + 1, session, name: '' }));
-  await using api = await fakeApi({
-    'GET /api/sessions': () => ({ sessions }),
-    'POST /api/delete': () => ({ sessions: 1, events: 1 }),
-  });
-  await aepIn(home.path).run(['history', 'delete', name, '--yes', '--url', api.url]);
-  expect(api.writes[0]?.body).toEqual(sessionIds && { sessionIds });
+  await using api = await fakeApi({ 'GET /api/sessions': () => ({ sessions: [] }) });
+  const args = ['history', 'delete', '--before', age, '--yes', '--url', api.url];
+  expect(await aepIn(home.path).run(args)).toMatchObject({ code });
 });

@@ -17,6 +17,7 @@ afterAll(async () => {
   await home.remove();
 });
 
+const WORKING = 'bbbb9c1e-7b4d-4e8a-9c55-0d1e2f3a4b5c';
 const LONG = 'Add fixed-amount coupons to the checkout and to the cart';
 const edit = { name: 'Write', call_id: 'c' };
 const input = { file_path: '~/shop/src/coupons.ts', content: 'a\nb\n' };
@@ -25,7 +26,7 @@ await mkdir(home.file('shop/src'), { recursive: true });
 await mkdir(home.file('shop/.git'));
 for (const [session, agent, cwd, prompt, ...rest] of [
   ['aaaa-1', 'codex', '~/acme/web', 'Fix the login', { type: 'run.cancelled' }],
-  ['bbbb-2', 'codex', '~/globex/web', 'Fix the logout'],
+  [WORKING, 'codex', '~/globex/web', 'Fix the logout'],
   [
     'cccc-3',
     'claude-code',
@@ -87,7 +88,7 @@ it.each([
   ['sessions --project acme/web', ['aaaa-1']],
   ['sessions --branch feat/coupons', ['cccc-3']],
   ['sessions --agent gemini-cli', []],
-  ['status --outcome working', ['bbbb-2']],
+  ['status --outcome working', [WORKING]],
 ])('aep %s lists %j', async (line, expected) => {
   const { code, stdout } = await run(`${line} --json`);
   const sessions = lines(stdout).map((each) => (JSON.parse(each) as { session: string }).session);
@@ -117,9 +118,9 @@ it('an empty list suggests the branches that exist', async () => {
 it.each([
   ['show', 'cccc-3'],
   ['show 1', 'aaaa-1'],
-  ['show bbbb', 'bbbb-2'],
+  ['show bbbb', WORKING],
   ['show the login', 'aaaa-1'],
-  ['show fix', 'bbbb-2'],
+  ['show fix', WORKING],
 ])('aep %s shows %s', async (line, session) => {
   expect(JSON.parse((await run(`${line} --json`)).stdout)).toMatchObject({ session: { session } });
 });
@@ -128,7 +129,7 @@ it('aep open leads to a session', async () => {
   expect((await run('open coupons')).stdout).toMatch(/:\d+\/s\/3\?.*#code=/);
 });
 
-it.each(['stop fix', 'pause fix', 'resume fix', 'reply fix hello', 'history delete fix --yes'])(
+it.each(['stop fix', 'pause fix', 'resume fix', 'reply fix hello', 'history delete fix'])(
   'aep %s does not guess in a script',
   async (line) => {
     expect(await run(line)).toMatchObject({

@@ -39,5 +39,10 @@ export {
   describeItem,
   type LineStyle,
 } from './client/item-text.js';
-export { findSessions, listSessions, type SessionQuery } from './client/sessions.js';
+export {
+  findSessions,
+  listSessions,
+  type NameMatch,
+  type SessionQuery,
+} from './client/sessions.js';
 export { isOwnSender } from './client/senders.js';

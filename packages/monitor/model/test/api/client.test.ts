@@ -76,8 +76,8 @@ it('listSessions follows the pages up to its limit, and has each session once', 
 const NAMED = [
   ['s1', 'Fix the login page'],
   ['s10', 'Fix the login'],
-  ['add3-f0', "Yesterday's bug"],
-  ['2', 'Add 99 coupons'],
+  ['face3f00-7b4d-4e8a-9c55-0d1e2f3a4b5c', "Yesterday's bug"],
+  ['2', 'Face 99 coupons'],
   ['9900-aa', 'Résumé 导出功能'],
 ].map(([session, name], index) => ({ sessionId: index + 1, session, name, lastAt: -index }));
 
@@ -85,7 +85,6 @@ it.each([
   ['3', [3]],
   ['#3', [3]],
   ['s1', [1]],
-  ['s', [1, 2]],
   ['login', [1, 2]],
   ['fix the LOGIN', [2]],
   ['page fix', [1]],
@@ -93,7 +92,7 @@ it.each([
   ['导出', [5]],
   // These could mean two sessions.
   ['2', [2, 4]],
-  ['add', [3, 4]],
+  ['face', [3, 4]],
   // Neither a part of a word nor a stale number is a name.
   ['yes', []],
   ['99', []],
@@ -107,4 +106,41 @@ it.each([
   };
   const { sessions } = await findSessions({ call } as never, name);
   expect(sessions.map(({ sessionId }) => sessionId)).toEqual(expected);
+});
+
+const UUID = '3f2a9c1e-7b4d-4e8a-9c55-0d1e2f3a4b5c';
+const ULID = '01MBV411FVTKHK1QBBP6ART2MM';
+
+it.each([
+  ['3f2a', UUID, true],
+  ['3f2a9c1e-7b', UUID, true],
+  ['cust-7/01MB', `cust-7/${ULID}`, true],
+  ['ses_4b1f', 'ses_4b1f0c2d9ffeAbCdEfGhIjKlMn', true],
+  ['3f2', UUID, false],
+  ['cust-7/chat-1', 'cust-7/chat-12', false],
+  ['cust-7/chat-1', 'cust-7/chat-1-continued-on-another-day', false],
+  ['cust-5', `cust-55/${UUID}`, false],
+  ['cust-5', `cust-55-${UUID}`, false],
+  ['cust-3', `cust-${UUID}`, false],
+  ['order-1234', 'order-123456789012345678901234', false],
+  [UUID, `${UUID}-2`, false],
+  [ULID, `${ULID}2`, false],
+])('whether %s is short for %s is %s', async (name, session, isShort) => {
+  const call = () => Promise.resolve({ sessions: [{ sessionId: 1, session, name: '' }] });
+  expect((await findSessions({ call } as never, name)).sessions).toHaveLength(isShort ? 1 : 0);
+  expect((await findSessions({ call } as never, name, 'exact')).sessions).toEqual([]);
+});
+
+it('a whole id is found behind any number of newer ones that start with it', async () => {
+  const newer = Array.from({ length: 100 }, (_, n) => ({ sessionId: n + 2, session: `s1${n}` }));
+  const { api } = clientWith(
+    Response.json({ sessions: newer, next: '1_1' }),
+    Response.json({ sessions: [{ sessionId: 1, session: 's1' }] }),
+  );
+  expect((await findSessions(api, 's1', 'exact')).sessions).toMatchObject([{ sessionId: 1 }]);
+});
+
+it('a title is only searched if the caller allows it', async () => {
+  const call = () => Promise.resolve({ sessions: NAMED });
+  expect((await findSessions({ call } as never, 'login', 'id')).sessions).toEqual([]);
 });

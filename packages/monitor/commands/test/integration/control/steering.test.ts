@@ -12,6 +12,8 @@ const phase = (name: string, cause?: string): EventOverrides => ({
   data: { phase: name },
 });
 
+const UUID_END = '-7b4d-4e8a-9c55-0d1e2f3a4b5c';
+
 /** Returns the Event for which `--wait --json` has waited. */
 const awaited = ({ stdout }: { stdout: string }): unknown =>
   JSON.parse(stdout.trim().split('\n')[1] ?? 'null');
@@ -21,18 +23,18 @@ describe.each([
   ['pause', 'control.pause'],
   ['resume', 'control.resume'],
 ])('aep %s', (name, type) => {
-  it(`aep ${name} sends one ${type} to the session that a prefix names, and to no other`, async () => {
-    const agent = await connectAgent(undefined, { session: `${name}-mine-whole` });
-    const other = await connectAgent(undefined, { session: `${name}-other-whole` });
-    const { code, stdout } = await aep.run([name, `${name}-mine`]);
+  it(`aep ${name} sends one ${type} to the session that a short id names, and to no other`, async () => {
+    const agent = await connectAgent(undefined, { session: `${name}-3f2a9c1e${UUID_END}` });
+    const other = await connectAgent(undefined, { session: `${name}-3f2b9c1e${UUID_END}` });
+    const { code, stdout } = await aep.run([name, `${name}-3f2a`]);
     expect(agent.commands).toMatchObject([{ type, session: agent.session }]);
     expect([code, stdout, other.commands]).toEqual([0, 'Sent.\n', []]);
   });
 
-  it(`aep ${name} doesn't guess between two sessions with the same prefix`, async () => {
-    const one = await connectAgent(undefined, { session: `twin-${name}-1` });
-    const two = await connectAgent(undefined, { session: `twin-${name}-2` });
-    const { code } = await aep.run([name, `twin-${name}`]);
+  it(`aep ${name} doesn't guess between two sessions with the same short id`, async () => {
+    const one = await connectAgent(undefined, { session: `twin-${name}-3f2a0001${UUID_END}` });
+    const two = await connectAgent(undefined, { session: `twin-${name}-3f2a0002${UUID_END}` });
+    const { code } = await aep.run([name, `twin-${name}-3f2a`]);
     expect([code, one.commands, two.commands]).toEqual([2, [], []]);
   });
 
@@ -47,9 +49,9 @@ describe.each([
   });
 });
 
-it('a prefix of fewer than four characters never steers a longer session', async () => {
-  const agent = await connectAgent(undefined, { session: 'zq10' });
-  expect([(await aep.run(['pause', 'zq1'])).code, agent.commands]).toEqual([3, []]);
+it('a whole name never steers a longer session', async () => {
+  const agent = await connectAgent(undefined, { session: 'chat-10' });
+  expect([(await aep.run(['pause', 'chat-1'])).code, agent.commands]).toEqual([3, []]);
 });
 
 it('aep stop without a session stops nothing, and points to aep monitor stop', async () => {

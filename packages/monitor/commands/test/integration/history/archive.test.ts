@@ -54,9 +54,9 @@ describe('aep history export', () => {
     expect(
       await both('--since', '2020-05-05T00:00:00Z', '--until', '2020-05-05T00:00:00.001Z'),
     ).toEqual(texts(old));
-    expect(await both('--session', 'none')).toEqual([]);
+    expect(await both('--agent', 'none')).toEqual([]);
     expect(
-      (await aep.run(['history', 'export', home.file('none'), '--session', 'none', '--url', url]))
+      (await aep.run(['history', 'export', home.file('none'), '--agent', 'none', '--url', url]))
         .code,
     ).toBe(0);
     expect(readdirSync(home.file('none'))).toEqual([]);

@@ -8,6 +8,9 @@ import { ApiError, type Client, type Input } from './client.js';
 const MIN_TITLE_LETTERS = 3;
 /** Shorter numbers are always session numbers, never id prefixes. */
 const MIN_PREFIX_DIGITS = 6;
+/** How much of a generated id its short form needs. */
+const MIN_ID_CHARS = 4;
+const GENERATED_ID = /(?:[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}|(?<![a-z\d])[a-z\d]{20,})$/i;
 /** More candidates than this would be no help in choosing. */
 const MAX_CANDIDATES = 100;
 
@@ -49,35 +52,58 @@ export interface SessionMatches {
 }
 
 /**
+ * What a name may be. `exact` is a number or a whole id, `id` adds the start of a generated id, and
+ * `title` adds words from a title.
+ */
+export type NameMatch = 'exact' | 'id' | 'title';
+
+/**
  * Resolves a name that the user typed. A number or full id takes precedence, then a full title, and
- * finally an id prefix or whole words from a title.
+ * finally the start of a generated id or whole words from a title.
  *
  * @throws {@link ApiError} if a request fails.
  */
 export async function findSessions(
   client: Pick<Client, 'call'>,
   name: string,
+  match: NameMatch = 'title',
 ): Promise<SessionMatches> {
   if (name.trim() === '') return { sessions: [], by: 'id' };
   const list = async (query: SessionQuery): Promise<readonly Session[]> =>
-    (await listSessions(client, { ...query, pinnedFirst: false, limit: MAX_CANDIDATES })).sessions;
+    (await listSessions(client, { limit: MAX_CANDIDATES, ...query, pinnedFirst: false })).sessions;
   const number = /^#?[1-9]\d{0,14}$/.test(name) ? Number(name.replace('#', '')) : undefined;
 
   const byNumber = number === undefined ? [] : await list({ sessionId: [number] });
-  const byPrefix = (await list({ prefix: name })).filter(({ session }) => session.startsWith(name));
+  // Any number of newer sessions can start with a whole id.
+  const candidates = await list({ prefix: name, limit: Infinity });
   const exactMatches = mergeSessions(
     byNumber.filter(({ sessionId }) => sessionId === number),
-    byPrefix.filter(({ session }) => session === name),
+    candidates.filter(({ session }) => session === name),
   );
-  if (exactMatches.length > 0) return { sessions: exactMatches, by: 'id' };
+  if (exactMatches.length > 0 || match === 'exact') return { sessions: exactMatches, by: 'id' };
+
+  const byPrefix = candidates.filter(({ session }) => isShortFor(name, session));
   // A deleted session's number must not resolve to a different session.
   if (number !== undefined) {
     return { sessions: name.length >= MIN_PREFIX_DIGITS ? byPrefix : [], by: 'id' };
   }
 
-  const byTitle = await findByTitle(list, name);
+  const byTitle = match === 'title' ? await findByTitle(list, name) : [];
   if (byTitle.length === 0) return { sessions: byPrefix, by: 'id' };
   return { sessions: mergeSessions(byPrefix, byTitle), by: 'title' };
+}
+
+/** Only a generated id has a short form. `chat-1` is a whole name, and never means `chat-12`. */
+function isShortFor(name: string, session: string): boolean {
+  if (!session.startsWith(name) || findGeneratedId(name) !== undefined) return false;
+  const id = findGeneratedId(session);
+  return id !== undefined && name.length >= session.length - id.length + MIN_ID_CHARS;
+}
+
+/** Returns the UUID, ULID or similar mix of letters and digits that a name ends in. */
+function findGeneratedId(name: string): string | undefined {
+  const id = GENERATED_ID.exec(name)?.[0] ?? '';
+  return /\d[a-z-]/i.test(id) ? id : undefined;
 }
 
 async function findByTitle(
