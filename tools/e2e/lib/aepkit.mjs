@@ -103,8 +103,7 @@ export function createAepkit({ env, cwd, log }) {
         'monitor',
         '--port',
         port,
-        '--capture',
-        'redacted',
+        ...(flags.includes('--capture') ? [] : ['--capture', 'redacted']),
         ...flags,
       );
       const child = spawn(file, args, { env, cwd, stdio: ['ignore', 'pipe', 'pipe'] });
