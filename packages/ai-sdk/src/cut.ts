@@ -7,7 +7,7 @@ import { onAbort } from './on-abort.js';
 /**
  * Waits for a response, and ties its stream, if it has one, to the signal.
  *
- * @param onError called with each error that the provider puts into the stream
+ * @param onError called with each error that the provider puts into the stream, or ends it with
  */
 export async function cutOnAbort<Response>(
   request: Promise<Response>,
@@ -39,7 +39,10 @@ function cutStream(
   void reader.closed.then(stopListening, stopListening);
 
   async function pull(controller: ReadableStreamDefaultController): Promise<void> {
-    const part = await reader.read();
+    const part = await reader.read().catch((error: unknown) => {
+      onError(error);
+      throw error;
+    });
     if (own(part.value, 'type') === 'error') onError(own(part.value, 'error'));
     if (signal.aborted) {
       // If the SDK has the same signal, let it cancel this stream and report an abort instead.

@@ -13,7 +13,7 @@ const blocks = (language: string) =>
   [...GUIDE.matchAll(new RegExp('```' + language + '\n([^]*?)```', 'g'))].map(([, code]) => code!);
 
 export const [NGINX = ''] = blocks('nginx');
-const PINNED = Object.entries({ ...VERSIONS, '@ai-sdk/react': '4.0.192' });
+const PINNED = Object.entries({ ...VERSIONS, '@ai-sdk/react': '4.0.226' });
 
 export const SLOW_TO_SAVE = 'Slow to save';
 export const SLOW_ORDER = 1;

@@ -6,7 +6,7 @@ import { launch, tempDir } from '@aepkit/testkit';
 import { expect } from 'vitest';
 
 export const ROOT = join(import.meta.dirname, '../../..');
-export const VERSIONS = { next: '16.5.3', react: '19.3.1', 'react-dom': '19.3.1', ai: '7.1.24' };
+export const VERSIONS = { next: '16.5.3', react: '19.3.1', 'react-dom': '19.3.1', ai: '7.1.30' };
 
 export const readExample = (path: string) =>
   readFileSync(join(ROOT, 'docs/examples', path), 'utf8');
