@@ -44,7 +44,10 @@ export function isDiskFull(error: unknown): boolean {
 export async function freeBytes(path: string): Promise<number | undefined> {
   const disk = await statfs(path).catch(() => undefined);
   // Some network file systems report no size.
-  return disk === undefined || disk.blocks === 0 ? undefined : disk.bavail * disk.bsize;
+  if (disk === undefined || disk.blocks === 0) return undefined;
+  // `bsize` is only the preferred size of a write, which is 1 MiB in a container's shared folder.
+  const { bavail, bsize, frsize = 0 } = disk as typeof disk & { readonly frsize?: number };
+  return bavail * (frsize || bsize);
 }
 
 /** Resolves to `undefined` if a file operation fails because its path doesn't exist. */
