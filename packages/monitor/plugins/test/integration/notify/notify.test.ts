@@ -178,10 +178,10 @@ async function untilState(session: string, state: string): Promise<void> {
  * Stops the timers of one length. Returns a function that waits for a number of them, and returns
  * their callbacks.
  */
-function stopTimers(length: number): (count: number) => Promise<(() => void)[]> {
+function stopTimers(...lengths: number[]): (count: number) => Promise<(() => void)[]> {
   const stopped: (() => void)[] = [];
   vi.spyOn(backgroundTimers, 'setTimeout').mockImplementation((callback, ms) =>
-    ms === length ? void stopped.push(callback) : setTimeout(callback, ms).unref(),
+    lengths.includes(ms) ? void stopped.push(callback) : setTimeout(callback, ms).unref(),
   );
   return (count) => vi.waitUntil(() => stopped.length >= count && stopped.splice(0), PATIENCE);
 }
@@ -526,6 +526,23 @@ it('a message is sent again with the same id if the server fails', async () => {
   const { body } = await server.next();
   for (const fire of await retries(1)) fire();
   expect((await server.next()).body).toBe(body);
+});
+
+it('an open request is announced after any outage, which leaves a notice meanwhile', async () => {
+  const listNotices = async () => (await monitor.call('GET /api/notices')).body;
+  await useWebhook();
+  const retries = stopTimers(5000, 60_000);
+  server.statuses.push(...Array<number>(5).fill(503));
+  const agent = ask('outage', 'make plan');
+  for (let failures = 1; failures <= 5; failures += 1) {
+    await server.next();
+    const timers = await retries(1);
+    if (failures === 5) expect(await listNotices()).toMatchObject({ notices: [{}] });
+    for (const fire of timers) fire();
+  }
+  await press((await server.next()).json.buttons[0]);
+  expect(await agent).toContain('deny');
+  await expect.poll(listNotices, PATIENCE).toEqual({ notices: [] });
 });
 
 it.each([
