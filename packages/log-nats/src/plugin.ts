@@ -81,7 +81,12 @@ const natsPlugin = definePlugin({
     check: async (options, values) => void resolveOptions(await toOptions(options, values)),
     async open(options, values) {
       const { maxBytes = Infinity, ...others } = await toOptions(options, values);
-      return Object.assign(await openNatsLog({ ...others, maxBytes }), { maxBytes });
+      const log = await openNatsLog({ ...others, maxBytes });
+      // An ordinary account can neither read nor set it.
+      options.onWarning(
+        'acknowledged Events only survive a power failure if every NATS server has sync_interval: always, which the collector cannot check',
+      );
+      return Object.assign(log, { maxBytes });
     },
   },
 });

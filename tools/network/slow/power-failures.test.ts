@@ -10,8 +10,9 @@ import { buildWire, findProgram, launch, type Launched, tempDir } from '@aepkit/
 import { skipUnless } from '@aepkit/testkit/system';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 
-import { AEP, token } from '../test/integration/cluster.js';
+import { AEP, NATS_PLUGIN, token } from '../test/integration/cluster.js';
 
+const NATS_README = new URL('../../../packages/log-nats/README.md', import.meta.url);
 const SLOW = { timeout: 120_000 };
 /** XFS needs at least 300 MB, and a server wants 200 MB free. The image is sparse. */
 const DISK_BYTES = 512 * 1024 ** 2;
@@ -65,6 +66,8 @@ async function createMachine(fileSystem: string) {
 
   return {
     aep,
+    run,
+    disk,
     /** Flushes everything, as if it had happened long ago. */
     settle: () => run('sync', '--file-system', disk).exit,
     async serve(command = 'collector', ...flags: string[]) {
@@ -101,6 +104,18 @@ async function post(
     .map((seq) => `${buildWire({ id: `${session}-${seq}`, session, seq }).json}\n`)
     .join('');
   const response = await fetch(`${url}/events`, { method: 'POST', headers, body });
+  await response.body?.cancel();
+  return response.status;
+}
+
+async function postSpan(url: string, spanId: string): Promise<number> {
+  const attributes = [{ key: 'gen_ai.operation.name', value: { stringValue: 'execute_tool' } }];
+  const now = `${Date.now()}000000`;
+  const ids = { traceId: '1'.repeat(32), spanId, parentSpanId: 'f'.repeat(16) };
+  const span = { ...ids, name: 'refund', startTimeUnixNano: now, endTimeUnixNano: now, attributes };
+  const body = JSON.stringify({ resourceSpans: [{ scopeSpans: [{ spans: [span] }] }] });
+  const headers = { 'content-type': 'application/json' };
+  const response = await fetch(`${url}/v1/traces`, { method: 'POST', headers, body });
   await response.body?.cancel();
   return response.status;
 }
@@ -185,6 +200,44 @@ describe.each(['ext4', 'xfs'])('a power failure on %s', (fileSystem) => {
         expect([...missing]).toEqual([]);
       },
     );
+  });
+
+  it('costs no acknowledged span of a turn that is still open', SLOW, async () => {
+    const machine = await createMachine(fileSystem);
+    const { url } = await machine.serve('monitor');
+    const ids = sent.map((number) => String(number).padStart(16, '0'));
+    const statuses = await Promise.all(ids.map((id) => postSpan(url, id)));
+    expect(new Set(statuses)).toEqual(new Set([200]));
+
+    await machine.cutPower();
+    const { stdout } = await machine.run('cat', `${machine.disk}/aep/spans.jsonl`).exit;
+    expect(ids.filter((id) => !stdout.includes(`"${id}"`))).toEqual([]);
+  });
+
+  it("costs nothing on JetStream, with the configuration of the log's README", SLOW, async () => {
+    const nats = findProgram('nats-server');
+    skipUnless(nats !== undefined, 'needs nats-server 2.10 or later');
+    const machine = await createMachine(fileSystem);
+    vi.stubEnv('AEP_TOKEN', token);
+    const [configure = ''] = /^echo 'jetstream .*/m.exec(readFileSync(NATS_README, 'utf8')) ?? [];
+    async function serve() {
+      const script = `cd "$1" && ${configure} && exec "$2" -c nats.conf -a 127.0.0.1 -p -1 2>&1`;
+      const server = machine.run('sh', '-c', script, 'sh', machine.disk, nats!);
+      const [, address] = await server.output(/client connections on ([\d.:]+)[^]*is ready/);
+      return await machine.serve(
+        'collector',
+        '--plugins',
+        NATS_PLUGIN,
+        '--store',
+        `nats://${address}`,
+      );
+    }
+    const before = await serve();
+    await machine.settle();
+    for (const seq of sent) expect(await post(before.url, [seq])).toBe(202);
+
+    await machine.cutPower();
+    expect((await createConsumer()((await serve()).url)).seqs).toEqual(sent);
   });
 
   it('costs nothing right after a clean stop, and gives no gap', SLOW, async () => {

@@ -1,9 +1,10 @@
 import { appendFile, readFile, rm } from 'node:fs/promises';
+import { dirname } from 'node:path';
 
 import { type Principal, type Scope, senderOf } from '@aepkit/access';
 import { transcriptStep } from '@aepkit/adapters/kit';
-import { BoundedMap, serial, tryParseJson } from '@aepkit/utils';
-import { orMissing, replaceFile } from '@aepkit/utils/files';
+import { BoundedMap, coalesced, serial, tryParseJson } from '@aepkit/utils';
+import { orMissing, replaceFile, syncFolder } from '@aepkit/utils/files';
 import { Slices } from '@aepkit/utils/slices';
 
 import type { TraceSteps } from '../live/index.js';
@@ -17,7 +18,7 @@ interface Line {
   readonly span: AgentSpan;
 }
 
-/** Keeps the buffered spans in a JSONL file, at the capture level, so that they survive a crash. */
+/** Keeps the buffered spans in a JSONL file, at the capture level, so that they survive a power cut. */
 export class SpanJournal {
   readonly #path: string;
   readonly #steps: TraceSteps;
@@ -25,6 +26,10 @@ export class SpanJournal {
   readonly #lines = new Map<string, string>();
   readonly #argumentNames = new BoundedMap<string>(MAX_ARGUMENT_NAMES);
   readonly #queue = serial();
+  /** The lines for the next flush, which concurrent requests share. */
+  #pending = new Map<string, string>();
+  /** Whether the file's name has been flushed too. */
+  #isListed = false;
   #staleChars = 0;
   #chars = 0;
 
@@ -64,14 +69,21 @@ export class SpanJournal {
       const line: Line = { caller: saved, span: await lowerSpan(span, lowering) };
       lines.set(toKey(span, caller), JSON.stringify(line));
     }
-    await this.#queue(async () => {
-      const added = [...lines].filter(([key]) => !this.#lines.has(key));
-      if (added.length === 0) return;
-      // The leading line break ends any torn line.
-      await appendFile(this.#path, added.map(([, json]) => `\n${json}`).join(''), { mode: 0o600 });
-      for (const [key, json] of added) this.#keep(key, json);
-    });
+    for (const [key, json] of lines) this.#pending.set(key, json);
+    await this.#flush();
   }
+
+  readonly #flush = coalesced(async () => {
+    const added = [...this.#pending].filter(([key]) => !this.#lines.has(key));
+    this.#pending = new Map();
+    if (added.length === 0) return;
+    // The leading line break ends any torn line.
+    const text = added.map(([, json]) => `\n${json}`).join('');
+    await appendFile(this.#path, text, { mode: 0o600, flush: true });
+    if (!this.#isListed) await syncFolder(dirname(this.#path));
+    this.#isListed = true;
+    for (const [key, json] of added) this.#keep(key, json);
+  }, this.#queue);
 
   /** Forgets spans. They leave the file once they make up half of it, or now with `erase`. */
   remove(traces: readonly BufferedTrace<Principal>[], { erase = false } = {}): Promise<void> {
@@ -82,8 +94,9 @@ export class SpanJournal {
         this.#lines.delete(key);
       }
       if (!erase && (keys.length === 0 || this.#staleChars * 2 < this.#chars)) return;
+      this.#isListed = false;
       if (this.#lines.size === 0) await rm(this.#path, { force: true });
-      else await replaceFile(this.#path, [...this.#lines.values()].join('\n'), { sync: false });
+      else await replaceFile(this.#path, [...this.#lines.values()].join('\n'));
       this.#chars -= this.#staleChars;
       this.#staleChars = 0;
     });
