@@ -114,7 +114,7 @@ async function postSpan(url: string, spanId: string): Promise<number> {
   const ids = { traceId: '1'.repeat(32), spanId, parentSpanId: 'f'.repeat(16) };
   const span = { ...ids, name: 'refund', startTimeUnixNano: now, endTimeUnixNano: now, attributes };
   const body = JSON.stringify({ resourceSpans: [{ scopeSpans: [{ spans: [span] }] }] });
-  const headers = { 'content-type': 'application/json' };
+  const headers = { authorization: `Bearer ${token}`, 'content-type': 'application/json' };
   const response = await fetch(`${url}/v1/traces`, { method: 'POST', headers, body });
   await response.body?.cancel();
   return response.status;
@@ -204,6 +204,7 @@ describe.each(['ext4', 'xfs'])('a power failure on %s', (fileSystem) => {
 
   it('costs no acknowledged span of a turn that is still open', SLOW, async () => {
     const machine = await createMachine(fileSystem);
+    vi.stubEnv('AEP_TOKEN', token);
     const { url } = await machine.serve('monitor');
     const ids = sent.map((number) => String(number).padStart(16, '0'));
     const statuses = await Promise.all(ids.map((id) => postSpan(url, id)));
