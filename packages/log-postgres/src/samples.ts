@@ -79,7 +79,7 @@ async function dropSamples(query: Query): Promise<readonly Sampled[]> {
   return await query<Sampled>(SAMPLED);
 }
 
-/** Removes all samples, or warns. It's no part of the migration, so that each start can retry it. */
+/** Removes all samples, or warns. It's no part of the migration, so each start can retry it. */
 export async function clearSamples(
   query: Query,
   warn: ((message: string) => void) | undefined,

@@ -37,8 +37,9 @@ export function parseSelection({ filter = '{}', prefixes }: Body): Selection {
 
 function sortPrefixes(value: unknown): string[] {
   const prefixes = parsePrefixes(value);
-  if (prefixes !== undefined)
+  if (prefixes !== undefined) {
     return [...new Set(prefixes.map(prefixRoot))].sort().map((root) => `${root}/`);
+  }
   throw httpError('invalid-request', `prefixes must be ${PREFIXES_SHAPE}`);
 }
 

@@ -156,8 +156,9 @@ async function findNamed(
   name: string,
   isExact: boolean,
 ): Promise<readonly Session[]> {
-  if (!isExplicitPrefix(name))
+  if (!isExplicitPrefix(name)) {
     return await history.find(name, { match: isExact ? 'exact' : 'title' });
+  }
   await history.waitForRebuild();
   const candidates = await history.sessions({ prefix: prefixRoot(name), withEmpty: true });
   return candidates.filter(({ session }) => hasSessionPrefix(session, [name]));

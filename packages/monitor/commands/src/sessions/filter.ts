@@ -77,8 +77,8 @@ export function hasFilter(flags: FilterFlags): boolean {
 }
 
 /**
- * Converts flags to API parameters. With `isExact`, a project needs its name as it's spelled, or the
- * path of its own folder or a worktree.
+ * Converts flags to API parameters. With `isExact`, a project needs its name as it's spelled, or
+ * the path of its own folder or a worktree.
  *
  * @throws {@link CliError} if no session has the given project, agent or person
  */
@@ -144,15 +144,19 @@ async function findProjectPaths(
     throw new UsageError(oneLine(`${problem}. Use one of: ${formatSuggestions(names)}`));
   }
   if (isExact) {
-    const [only] = matches;
-    const spelling = only?.value.normalize().replaceAll('\\', '/') ?? '';
-    if (only !== undefined && spelling.includes(input.normalize())) return [only.value];
+    const only = matches.find(({ value }) => hasSpelling(value, input));
+    if (only !== undefined) return [only.value];
   } else {
     if (matches.length === 0 && existsSync(path)) return await findProjectAround(path);
     if (matches.length === 1 || projects.length === 0) return [input];
   }
   const knownNames = projects.map(({ name }) => name);
   throw notFound('project', input, knownNames);
+}
+
+/** `isProjectNamed` ignores case. */
+function hasSpelling(project: string, name: string): boolean {
+  return project.normalize().replaceAll('\\', '/').includes(name.normalize());
 }
 
 function resolveAgentName(input: string, facets: Facets | undefined): string {
