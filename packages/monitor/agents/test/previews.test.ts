@@ -151,6 +151,23 @@ describe('the whole input', () => {
     expect(data?.['aepkit.leaves_sandbox']).toBe(leaves);
   });
 
+  it.each([
+    [{ sandbox_permissions: 'require_escalated' }, 'prompt'],
+    [{ sandbox_permissions: 'with_additional_permissions' }, 'preview'],
+    [{ sandbox_permissions: 'require_escalated', network: true }, 'preview'],
+  ])("Codex's request with %j finds its call, and is whole in the %s", async (more, place) => {
+    const input = { command: 'ls', description: 'May I?', ...more };
+    expect((await ask('codex', 'Bash', input)).shownIn).toBe(place);
+
+    const adapter = await create('codex');
+    const start = { ...payload('Bash', { command: 'ls' }), hook_event_name: 'PreToolUse' };
+    const [, call] = ['a', 'b', 'c'].map((id) => {
+      const tool_input = { command: id === 'b' ? 'ls' : id };
+      return adapter.handle({ ...start, tool_use_id: id, tool_input }).at(-1)?.event;
+    });
+    expect(adapter.handle(payload('Bash', input)).at(-1)?.event.cause).toBe(call?.id);
+  });
+
   const rules = [{ toolName: 'Bash' }];
   const rule = { type: 'addRules', behavior: 'allow', destination: 'session', rules };
 
