@@ -1,5 +1,6 @@
 import type { AepEvent } from '@aepkit/envelope';
 import { findSearchText } from '@aepkit/model/activity';
+import { parseJsonQuotingLongIds } from '@aepkit/utils';
 
 import type { Database } from './database.js';
 import { fold } from './fold.js';
@@ -51,7 +52,7 @@ export function reindex(db: Database, events: readonly IndexedEvent[]): void {
 }
 
 function readText(json: string): string | undefined {
-  const found = findSearchText(JSON.parse(json) as AepEvent);
+  const found = findSearchText(parseJsonQuotingLongIds(json) as AepEvent);
   return found?.source === undefined ? found?.text : found.text + PADDING + found.source;
 }
 

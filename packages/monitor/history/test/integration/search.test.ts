@@ -29,6 +29,16 @@ async function found(history: History, query: SearchQuery): Promise<string[]> {
 }
 
 describe('search', () => {
+  it('search finds a number in a call, with all of its digits', async () => {
+    await using store = await testStore();
+    const data = { tool: { name: 'refund' }, args: { order: 48_151_623, user: 7777 } };
+    const { event, json } = at(0, { id: 'a', type: 'tool.requested', data });
+    await store.history.append([{ event, json: json.replace('7777', '1497549923779084388') }]);
+    expect(await found(store.history, { text: '48151623' })).toEqual(['a']);
+    expect(await found(store.history, { text: '1497549923779084388' })).toEqual(['a']);
+    expect(await found(store.history, { text: '48151624' })).toEqual([]);
+  });
+
   it('search finds the calls that edit a path, by whole parts of it', async () => {
     await using store = await testStore();
     const write = (seq: number, id: string, file_path: string): WireEvent =>

@@ -108,11 +108,13 @@ export interface SessionActivity extends Tokens, Work {
   failedCalls: number;
   /** Counts requests to the user, not to a model. */
   requests: number;
-  /** Row counts for `Usage`, `Message`, `Edit` and `Commit`. */
+  /** How many `Usage`, `Message`, `Edit` and `Commit` rows were written. */
   usages: number;
   messages: number;
   edits: number;
   commits: number;
+  /** The rows that sum the tokens of a run's calls, until that run reports its own. */
+  callUsages?: Usage[];
   /** Whether any turn, message or call was captured with its text. */
   hasText: boolean;
   /** Time spent in tools. Concurrent calls count separately. */

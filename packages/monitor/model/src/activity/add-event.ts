@@ -37,7 +37,7 @@ import {
   setTurnEnd,
   startTurn,
 } from './turns.js';
-import { addUsage } from './usage.js';
+import { addCallUsage, addUsage } from './usage.js';
 import { plainType, UNREPORTED } from './vendor-events.js';
 
 /**
@@ -197,7 +197,7 @@ const HANDLERS = new Map<string, (step: Step) => void>([
   ['message.agent.replied', addAgentMessage],
   ['message.submitted', addPrompt],
   ['tool.requested', handleToolUse],
-  ['tool.completed', (step) => endCall(step, 'completed')],
+  ['tool.completed', completeCall],
   ['tool.failed', (step) => endCall(step, 'failed')],
   ['tool.denied', (step) => endCall(step, 'denied')],
   ['tool.unfinished', (step) => endCall(step, 'unfinished')],
@@ -279,6 +279,11 @@ function handleToolUse(step: Step): void {
   reopenSession(step);
   continueTurn(step);
   startCall(step);
+}
+
+function completeCall(step: Step): void {
+  endCall(step, 'completed');
+  addCallUsage(step);
 }
 
 function handleRequest(step: Step): void {

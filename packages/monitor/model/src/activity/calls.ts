@@ -1,3 +1,5 @@
+import { cutText, ownString } from '@aepkit/utils';
+
 import { numberAt, type Step, stringAt } from './activity.js';
 import { endPoll, startPoll, trackCommand, untrackCommand } from './background.js';
 import { summarizeInput } from './call-details.js';
@@ -25,6 +27,7 @@ const MAX_RECENT_DURATIONS = 40;
 /** Calls that can still turn out to have failed. An older one stays completed. */
 const MAX_UNCLEAR_CALLS = 100;
 const MAX_UNCLEAR_ERRORS = 10;
+const MAX_REASON_CHARS = 20_000;
 
 /** Handles `tool.requested`. */
 export function startCall(step: Step): void {
@@ -98,12 +101,15 @@ function mergeOutcome(prior: Call['outcome'], reported: Call['outcome']): Call['
  * Marks a call as denied by the user. None of its own Events says so, because `tool.denied` is
  * reserved for rules (AEP-0002 §4.1). It stays open in case the agent still reports its end.
  */
-export function denyCall(step: Step, number: number | null, reason: string | null): void {
+export function denyCall(step: Step, number: number | null, reason: string | undefined): void {
   const call = step.activity.openCalls.find((openCall) => openCall.number === number);
   if (call === undefined) return;
   if (call.outcome !== 'denied') call.endedAt = step.time;
   call.outcome = 'denied';
-  call.error ??= reason;
+  // No other row points to the reason's Event, so this one keeps far more than usual.
+  if (reason)
+    call.error ??=
+      reason.length > MAX_REASON_CHARS ? `${cutText(reason, MAX_REASON_CHARS)}…` : reason;
   step.changed({ kind: 'call', row: call });
 }
 
@@ -176,7 +182,7 @@ function rememberUnclear(
 export function correctCall(step: Step): void {
   const status = stringAt(step.data, 'status');
   const openCall = findOpenCall(step);
-  if (status === 'denied') denyCall(step, openCall?.number ?? null, stringAt(step.data, 'reason'));
+  if (status === 'denied') denyCall(step, openCall?.number ?? null, ownString(step.data, 'reason'));
   else if (openCall !== undefined) settleCall(step, openCall, status);
   else if (status === 'error' || status === 'success') clarifyCall(step, status);
 }

@@ -27,7 +27,7 @@ import {
 import { resolvePath } from './paths.js';
 import { findResult, findString } from './payloads.js';
 import { type Call, NO_TESTS } from './rows.js';
-import { parseShell, type ShellCommand } from './shell.js';
+import { readShellLine, type ShellLine } from './shell.js';
 import {
   type Exit,
   mergeTestOutputs,
@@ -57,17 +57,17 @@ function findCommandLine(input: JsonValue | undefined): string | undefined {
 function readCommandCall(
   input: JsonValue | undefined,
   currentFolder: string | null,
-): { commands: ShellCommand[]; start: string | null } {
+): ShellLine & { start: string | null } {
   const folder = stringAt(findString(input, 'workdir', 'cwd', 'dir_path', 'directory'));
   const start = folder === null ? currentFolder : resolvePath(folder, currentFolder);
-  return { commands: parseShell(findCommandLine(input) ?? ''), start };
+  return { ...readShellLine(findCommandLine(input) ?? ''), start };
 }
 
 export function startCommand({ activity }: Step, call: Call, input: JsonValue | undefined): void {
   if (findToolAction(call.tool) !== 'command') return;
-  const { commands, start } = readCommandCall(input, activity.folder);
+  const { commands, isWhole, start } = readCommandCall(input, activity.folder);
   call.command = nameCommand(commands);
-  const tests = planTests(commands);
+  const tests = planTests({ commands, isWhole });
   const git = planGit(commands, start);
   if (tests === undefined && git.length === 0) return;
 

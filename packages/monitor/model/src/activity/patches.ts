@@ -1,5 +1,6 @@
 // Converts the formats that agents use for changes into hunks.
 import { diffArrays } from 'diff';
+import { TRUNCATION_MARKER } from './truncation.js';
 
 /** Consecutive lines of a unified diff. */
 export interface Hunk {
@@ -264,6 +265,8 @@ function parseHunks(lines: readonly string[]): Hunk[] {
   let hunk = startHunk('');
   const hunks = [hunk];
   for (const line of lines) {
+    // What follows a gap would get the wrong line numbers.
+    if (line === TRUNCATION_MARKER) break;
     if (line.startsWith('@@')) {
       hunk = startHunk(line);
       hunks.push(hunk);

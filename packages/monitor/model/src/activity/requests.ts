@@ -1,7 +1,7 @@
 // Tracks an agent's requests and the decisions on them.
 import { type AepEvent, timeMs } from '@aepkit/envelope';
 import { isRfc3339 } from '@aepkit/envelope/internal';
-import { elementsOf } from '@aepkit/utils';
+import { elementsOf, ownString } from '@aepkit/utils';
 
 import { type Step, stringAt } from './activity.js';
 import { skipWait } from './call-time.js';
@@ -122,11 +122,11 @@ export function endRequest(step: Step): void {
     request.answeredVia = stringAt(data, 'via');
     settleRequest(step, request, 'answered');
     if (stringAt(data, 'answer', 'option') === 'deny') {
-      denyRequestedCalls(step, request, stringAt(data, 'answer', 'text'));
+      denyRequestedCalls(step, request, ownString(data.answer, 'text'));
     }
   } else if (event.type === 'attention.timeout') {
     settleRequest(step, request, 'expired');
-    if (request.tool === GUARDRAIL_SUBJECT) denyRequestedCalls(step, request, null);
+    if (request.tool === GUARDRAIL_SUBJECT) denyRequestedCalls(step, request);
   } else {
     const resolution = stringAt(data, 'resolution');
     const outcome = resolution === 'answered' || resolution === 'auto' ? resolution : 'dismissed';
@@ -134,8 +134,8 @@ export function endRequest(step: Step): void {
   }
 }
 
-function denyRequestedCalls(step: Step, { tool, call }: Request, note: string | null): void {
-  if (tool === GUARDRAIL_SUBJECT) releaseCalls(step, 'denied', note);
+function denyRequestedCalls(step: Step, { tool, call }: Request, note?: string): void {
+  if (tool === GUARDRAIL_SUBJECT) releaseCalls(step, 'denied', stringAt(note));
   else denyCall(step, call, note);
 }
 

@@ -17,6 +17,7 @@ import {
   REDACTED,
   splitFile,
 } from './patches.js';
+import { TRUNCATION_MARKER } from './truncation.js';
 
 /** The limit on files per call, and on replacements per file. */
 export const MAX_PARTS = 1000;
@@ -57,7 +58,8 @@ export function findResultDiff(result: JsonValue | undefined): ResultDiff | unde
 /** Returns a file's contents from a result, unless they were truncated or redacted. */
 function readFileContent(result: JsonValue | undefined, name: string): string | undefined {
   const text = ownString(result, name);
-  return text === undefined || text.endsWith('…') || text.includes(REDACTED) ? undefined : text;
+  const hasGap = [REDACTED, TRUNCATION_MARKER].some((marker) => text?.includes(marker) === true);
+  return hasGap || text?.endsWith('…') === true ? undefined : text;
 }
 
 function preferFiles(reported: DiffText, before?: string, after?: string): ResultDiff {

@@ -2,7 +2,7 @@
 // output. If neither is conclusive, there's no result. Partial output can prove a failure, but not
 // a pass.
 import { NO_TESTS, type TestResult } from './rows.js';
-import { isIncidental, type ShellCommand } from './shell.js';
+import { isIncidental, type ShellCommand, type ShellLine } from './shell.js';
 import { classifyCommand, fansOut } from './test-commands.js';
 import { addSummaries, findTestSummary, type TestSummary } from './test-summary.js';
 import { isTruncated } from './truncation.js';
@@ -47,11 +47,22 @@ const FILTERS = ['head', 'tail', 'grep', 'egrep', 'rg', 'sed', 'awk'];
 /** Allows for the blank lines that agents trim from both ends of the output. */
 const TRIMMED_LINES = 3;
 
+/** Only output can show a failure, and nothing proves a pass. */
+const UNREAD_PLAN = {
+  showsSuccess: false,
+  showsFailure: false,
+  mayStopEarly: true,
+  output: 'some',
+  maxLines: 0,
+} as const;
+
 /** Analyzes a command line, or returns undefined if it doesn't run tests. */
-export function planTests(commands: readonly ShellCommand[]): TestPlan | undefined {
+export function planTests({ commands, isWhole }: ShellLine): TestPlan | undefined {
   const candidates = commands.filter(({ words }) => classifyCommand(words) !== 'no');
   const runners = candidates.filter(({ words }) => classifyCommand(words) === 'yes');
   const tests = runners.length > 0 ? runners : candidates;
+  // The part that we haven't read may run tests too, or filter their output.
+  if (!isWhole) return { ...UNREAD_PLAN, runners: runners.length };
   if (tests.length === 0) return undefined;
 
   const fallibleCommands = commands.filter(

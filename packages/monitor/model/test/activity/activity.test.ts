@@ -320,6 +320,34 @@ describe('usage', () => {
     expect(activity.inputTokens).toBe(5);
   });
 
+  it.each([
+    ['reports none', {}, 7, null],
+    ['reports its own', { 'gen_ai.usage.input_tokens': 10 }, 10, null],
+    ['reports only a cost', { cost: { currency: 'USD', total: 1 } }, 7, 1],
+  ])("the tokens of a run's calls count once if it %s", (_, data, tokens, cost) => {
+    const event = writer();
+    const rows = new Map<number, { inputTokens: number; cost: number | null }>();
+    const call = (count: number) =>
+      event('tool.completed', { run: 'r', data: { 'gen_ai.usage.input_tokens': count } });
+    const start = event('run.started', { run: 'r' });
+    const events = [start, call(3), call(4), event('run.finished', { run: 'r', data })];
+    const activity = buildActivity(SOURCE, 's', events, ({ kind, row }) => {
+      if (kind === 'usage') rows.set(row.number, row);
+    });
+    expect([...rows.values()]).toMatchObject([{ inputTokens: tokens, cost }]);
+    expect([activity.inputTokens, activity.recentTurns[0]?.inputTokens]).toEqual([tokens, tokens]);
+  });
+
+  it("a call's tokens don't count once its run has reported some", () => {
+    const event = writer();
+    const { activity } = read([
+      event('run.started', { run: 'r' }),
+      event('x.aepkit.run.usage', { run: 'r', data: { models: [{ input: 5 }] } }),
+      event('tool.completed', { run: 'r', data: { 'gen_ai.usage.input_tokens': 3 } }),
+    ]);
+    expect(activity.inputTokens).toBe(5);
+  });
+
   it('is what the end of a turn and later reports state together', () => {
     const event = writer();
     const models = [

@@ -20,6 +20,43 @@ it.each([
   expect(read(line)).toEqual(commands);
 });
 
+it.each([
+  '[ -d web ] || exit 0; npm test',
+  '[ -d web ] || { echo none; exit; }; npm test',
+  '[ -f skip ] && exit; npm test',
+  'if [ -f skip ]; then exit "$code"; fi; bash -c "npm test"',
+  '(cd web || return 0; npm test)',
+  '[ -f skip ] && exec true; npm test',
+  "trap 'exit 0' EXIT; npm test",
+  'eval "exit 0"; npm test',
+  'skip() { exit 0; }; [ -d web ] || skip; npm test',
+  'npm() { :; }; npm test',
+  'set -o pipefail; set +eo pipefail; npm test | tail',
+  'set -o pipefail; shopt -uo pipefail; npm test | tail',
+  'if false; then set -o pipefail; fi; npm test | tail',
+])('%j can succeed although its tests have not', (line) => {
+  expect(read(line)).toContain('npm test');
+});
+
+it.each([
+  'cd web || exit 1; npm test',
+  'cd web || exit; npm test',
+  '(cd web || exit 0); npm test',
+  'npm test && exit 0',
+  'exec 2>&1; exec npm test',
+  "trap 'kill $pid' EXIT; npm test",
+  'eval "$(fnm env)"; npm test',
+  'set +e -o pipefail; npm test | tail',
+  'set -euo pipefail +o history; npm test | tail',
+])('%j only succeeds if its tests do', (line) => {
+  expect(read(line)).toContain('npm test!');
+});
+
+it('a here-document can directly follow a name that ends in a digit', () => {
+  const script = 'print("$(1) row")\n'.repeat(900);
+  expect(read(`python3<<EOF\n${script}EOF\nnpm test`)).toEqual(['python3', 'npm test!']);
+});
+
 it('a long here-document with some substitutions is read in full', () => {
   const script = 'const text = `${first} and more`;\n'.repeat(100) + 'x'.repeat(10_000);
   expect(read(`cat > a.js <<'EOF'\n${script}\nEOF\nnpm test`)).toEqual(['cat', 'npm test!']);

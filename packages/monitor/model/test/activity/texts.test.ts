@@ -24,7 +24,7 @@ describe('findSearchText', () => {
       'tool.requested',
       { args_redacted: { file_path: 'a.ts', edits: [{ new: 'x' }], count: 2 } },
       'path',
-      'a.ts x',
+      'a.ts x 2',
     ],
     ['tool.completed', { result: 'two\n  lines\0here' }, 'output', 'two lines here'],
     ['tool.failed', { error: { message: 'no rule' } }, 'error', 'no rule'],

@@ -531,3 +531,19 @@ it('hostile commands and outputs end, and leave the activity small', () => {
   );
   expect(JSON.stringify(activity).length).toBeLessThan(20_000);
 });
+
+describe('a line that is too long to follow', () => {
+  const long = `echo ${'$(a) '.repeat(1000)}`;
+  const resultOf = (...action: Parameters<typeof run>) =>
+    play(run('npm test', PASSED), run(...action)).activity.tests;
+
+  it('its tests never count as passed, and replace an earlier result', () => {
+    expect(resultOf(`npm test; ${long}`, PASSED)).toBeNull();
+    expect(resultOf(`${long}; npm test`, PASSED)).toBeNull();
+    expect(resultOf(`${long}; npm test`, FAILED, 1)).toBe('failed');
+  });
+
+  it('without a summary of tests, it leaves the earlier result', () => {
+    expect(resultOf(long, 'Some text')).toBe('passed');
+  });
+});
