@@ -120,26 +120,29 @@ const MAX_DEPTH = 56;
 /** The string length limits to try in turn, in UTF-16 units. */
 const TRUNCATION_LENGTHS = [Infinity, 65_536, 16_384, 4096, 1024, 256];
 /**
- * How much to drop from the end of a truncated string after redaction, in case it ends in a partial
- * secret that no rule recognizes.
+ * How much to drop beside a cut after redaction, in case it has left a partial secret that no rule
+ * recognizes.
  */
 const SAFETY_MARGIN = 16_384;
 /** Marks where content was truncated. */
 export const ELLIPSIS = '…';
+/** Replaces the middle of a long output. */
+const GAP = `${ELLIPSIS}\n[output truncated]\n${ELLIPSIS}`;
 
 /**
  * Redacts a payload's content, and truncates its longest strings to a common length until it fits.
  * Returns `undefined` if it never does. Truncation comes first, to bound the cost of redaction.
+ * With `keepsEnds`, a string loses its middle instead of its end.
  */
 export function fitContent(
   content: JsonObject,
   atMetadata: JsonObject | undefined,
   redactor: Redactor | undefined,
-  maxBytes: number,
+  { maxBytes, keepsEnds }: { readonly maxBytes: number; readonly keepsEnds: boolean },
 ): JsonObject | undefined {
   for (const length of TRUNCATION_LENGTHS) {
     const truncateStrings = (value: JsonValue): JsonValue =>
-      mapStrings(value, (text) => truncate(text, length));
+      mapStrings(value, (text) => (keepsEnds ? cutMiddle : truncate)(text, length));
     const truncated = mapContent(content, atMetadata, truncateStrings) as JsonObject;
     if (!fits(truncated, maxBytes)) continue;
     if (redactor === undefined) return truncated;
@@ -147,9 +150,14 @@ export function fitContent(
     // That only showed that this length can fit. Redact the original instead, because the cut may
     // have split a secret.
     const truncateWithMargin = (text: string): string => {
-      if (text.length <= length + SAFETY_MARGIN) return text;
-      const redacted = redactor.text(truncate(text, length + SAFETY_MARGIN, ''));
-      return truncate(redacted, Math.max(0, redacted.length - SAFETY_MARGIN));
+      const share = keepsEnds ? length / 2 : length;
+      const window = share + SAFETY_MARGIN;
+      if (text.length <= (keepsEnds ? 2 * window : window)) return text;
+      const start = redactor.text(takeStart(text, window));
+      const safeStart = takeStart(start, Math.min(share, start.length - SAFETY_MARGIN));
+      if (!keepsEnds) return safeStart + ELLIPSIS;
+      const end = redactor.text(takeEnd(text, window));
+      return safeStart + GAP + takeEnd(end, Math.min(share, end.length - SAFETY_MARGIN));
     };
     const redacted = mapContent(content, atMetadata, (value, name) =>
       truncateStrings(redactMember(mapStrings(value, truncateWithMargin), name, redactor)),
@@ -190,9 +198,23 @@ function mapStrings(value: JsonValue, change: (text: string) => string, depth = 
   return isObject(value) ? mapMembers(value, mapItem) : value.map(mapItem);
 }
 
-/** Truncates a string without splitting a surrogate pair. */
-function truncate(text: string, length: number, suffix = ELLIPSIS): string {
-  if (text.length <= length) return text;
+function truncate(text: string, length: number): string {
+  return text.length <= length ? text : takeStart(text, length) + ELLIPSIS;
+}
+
+function cutMiddle(text: string, length: number): string {
+  if (text.length <= length + GAP.length) return text;
+  return takeStart(text, length / 2) + GAP + takeEnd(text, length / 2);
+}
+
+/** Neither this nor {@link takeEnd} splits a surrogate pair. */
+function takeStart(text: string, length: number): string {
   const last = text.charCodeAt(length - 1);
-  return text.slice(0, last >= 0xd800 && last <= 0xdbff ? length - 1 : length) + suffix;
+  return text.slice(0, Math.max(0, last >= 0xd800 && last <= 0xdbff ? length - 1 : length));
+}
+
+function takeEnd(text: string, length: number): string {
+  const start = text.length - length;
+  const first = text.charCodeAt(start);
+  return text.slice(first >= 0xdc00 && first <= 0xdfff ? start + 1 : start);
 }

@@ -121,10 +121,13 @@ describe('a payload that is too large', () => {
       maxBytes: 262_144,
     }).data!;
 
+  const GAP = '…\n[output truncated]\n…';
+  const ends = (character: string) => character.repeat(32_768) + GAP + character.repeat(32_768);
+
   it('lowerData shortens the longest strings to the same length, and keeps short ones', () => {
     expect(
       fit({ long: 'x'.repeat(200_000), list: ['y'.repeat(100_000), 'short'], n: 5 }).result,
-    ).toEqual({ long: `${'x'.repeat(65_536)}…`, list: [`${'y'.repeat(65_536)}…`, 'short'], n: 5 });
+    ).toEqual({ long: ends('x'), list: [ends('y'), 'short'], n: 5 });
     expect(fit({ long: 'x'.repeat(200_000) }).result).toEqual({ long: 'x'.repeat(200_000) });
   });
 
@@ -135,9 +138,16 @@ describe('a payload that is too large', () => {
   });
 
   it('lowerData never cuts a character in half', () => {
-    expect(fit({ text: `${'x'.repeat(65_535)}😀${'y'.repeat(300_000)}` }).result).toEqual({
-      text: `${'x'.repeat(65_535)}…`,
+    const [start, end] = ['x'.repeat(32_767), 'z'.repeat(32_767)];
+    expect(fit({ text: `${start}😀${'y'.repeat(300_000)}😀${end}` }).result).toEqual({
+      text: start + GAP + end,
     });
+  });
+
+  it.each(['full', 'redacted'] as const)('a prompt keeps only its start at %s', (level) => {
+    const context = { agent, redactor: testRedactor(), maxBytes: 262_144 };
+    const { data } = lowerData('run.started', { prompt: 'x'.repeat(300_000) }, level, context);
+    expect(data?.prompt).toBe(`${'x'.repeat(65_536)}…`);
   });
 
   it('lowerData removes content that is too deep for an Event', () => {
@@ -154,17 +164,16 @@ describe('a payload that is too large', () => {
     ]);
   });
 
-  it('lowerData shortens before it redacts, and keeps no half of a secret at the end', () => {
+  it('lowerData shortens before it redacts, and keeps no half of a secret at a cut', () => {
     const secret = 'S3CRET'.repeat(100);
     const redactor = testRedactor(secret);
-    for (const at of [-599, -300, -1, 0].map((offset) => 65_536 + 16_384 + offset)) {
-      const text = JSON.stringify(
-        fit({ stdout: `${'x'.repeat(at)}${secret}${'y'.repeat(200_000)}` }, 'redacted', redactor)
-          .result_redacted,
-      );
+    const offsets = [-599, -300, -1, 0];
+    for (const at of [32_768, 49_152].flatMap((cut) => offsets.map((offset) => cut + offset))) {
+      const stdout = ['x'.repeat(at), 'y'.repeat(200_000), 'z'.repeat(at)].join(secret);
+      const text = JSON.stringify(fit({ stdout }, 'redacted', redactor).result_redacted);
       expect(text.length).toBeGreaterThan(60_000);
-      expect(text).not.toContain('S3');
+      expect(text).not.toMatch(/S3|RET/);
     }
-    expect(redactor.longest).toBe(65_536 + 16_384);
+    expect(redactor.longest).toBeLessThan(65_536 + 2 * 16_384);
   });
 });

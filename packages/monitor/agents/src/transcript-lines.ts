@@ -79,10 +79,13 @@ function decompress(file: FileHandle): AsyncIterable<Buffer> {
   return pipeline(file.createReadStream(), zlib.createZstdDecompress(), () => undefined);
 }
 
-/** Lines up to this size are read verbatim. In longer ones, long strings are truncated. */
+/** Lines up to this size are read verbatim. In longer ones, long strings lose their middle. */
 const MAX_VERBATIM_BYTES = 1_048_576;
 /** Adapters keep less than this by default anyway (`maxContentBytes`). */
-const MAX_STRING_BYTES = 300_000;
+const MAX_START_BYTES = 300_000;
+/** A long string keeps between one and two such blocks of its end. */
+const END_BLOCK_BYTES = 100_000;
+const GAP = Buffer.from(String.raw`\n[output truncated]\n`);
 /** A line that's still larger than this after truncation becomes an empty string. */
 const MAX_LINE_BYTES = 8_388_608;
 
@@ -105,14 +108,13 @@ const ESCAPE_BYTES = 5;
 
 /** The JSON scanner's state between chunks. */
 interface ScanState {
-  /** The offset at which to truncate the current string, or Infinity outside strings. */
+  /** The offset at which the current string's next block starts, or Infinity outside strings. */
   readonly limit: number;
   /** How many bytes of the current escape sequence may remain. */
   readonly escapeBytesLeft: number;
-  readonly isTruncating: boolean;
+  /** Where the string's blocks start. The first offset is the end of the string's start. */
+  readonly blocks: number[];
 }
-
-const SCAN_START: ScanState = { limit: Infinity, escapeBytesLeft: 0, isTruncating: false };
 
 /**
  * Accumulates a JSON line that spans chunks. The buffer is reused, since a large file would
@@ -139,8 +141,7 @@ export class PartialLine {
   /** Returns the line, or an empty string if it is too long, and starts the next one. */
   take(): string {
     const bytes = this.bytes > MAX_LINE_BYTES ? undefined : this.#buffer?.subarray(0, this.bytes);
-    // Truncating a string may have split a character.
-    const text = this.#scan === undefined ? bytes && decodeLine(bytes) : bytes?.toString();
+    const text = bytes && decodeLine(bytes);
     this.#scan = undefined;
     this.bytes = 0;
     return text ?? '';
@@ -159,20 +160,11 @@ export class PartialLine {
   }
 
   /**
-   * Copies JSON while truncating long strings, but never inside an escape sequence. Bytes that
-   * overflow `target` are dropped, but still counted in `bytes`.
+   * Copies JSON while cutting long strings, but never inside an escape sequence or a character.
+   * Bytes that overflow `target` are dropped, but still counted in `bytes`.
    */
   #copyTruncated(source: Buffer, target: Buffer, start: number): void {
-    let { limit, escapeBytesLeft, isTruncating } = this.#scan ?? SCAN_START;
-    // Usually this is the middle of an image.
-    if (
-      isTruncating &&
-      escapeBytesLeft === 0 &&
-      !source.includes(QUOTE) &&
-      !source.includes(BACKSLASH)
-    ) {
-      return;
-    }
+    let { limit = Infinity, escapeBytesLeft = 0, blocks = [] } = this.#scan ?? {};
     let end = start;
     for (let offset = 0, { length } = source; offset < length; offset += 1) {
       const byte = source[offset] ?? 0;
@@ -180,14 +172,33 @@ export class PartialLine {
         // Only `\u` has more than one byte after the backslash.
         escapeBytesLeft =
           escapeBytesLeft === ESCAPE_BYTES && byte !== LETTER_U ? 0 : escapeBytesLeft - 1;
+      } else if (byte === QUOTE) {
+        limit = limit === Infinity ? end + MAX_START_BYTES : Infinity;
+        blocks = [];
       } else {
-        if (byte === QUOTE) limit = limit === Infinity ? end + MAX_STRING_BYTES : Infinity;
         if (byte === BACKSLASH) escapeBytesLeft = ESCAPE_BYTES;
-        isTruncating = end > limit;
+        if (end > limit && end < target.length && !isContinuation(byte)) {
+          end = startBlock(target, blocks, end);
+          limit = end + END_BLOCK_BYTES;
+        }
       }
-      if (!isTruncating) target[end++] = byte;
+      target[end++] = byte;
     }
     this.bytes = end;
-    this.#scan = { limit, escapeBytesLeft, isTruncating };
+    this.#scan = { limit, escapeBytesLeft, blocks };
   }
+}
+
+const isContinuation = (byte: number): boolean => byte >> 6 === 0b10;
+
+/** Drops the older of two full blocks, and returns the offset of the next one. */
+function startBlock(target: Buffer, blocks: number[], end: number): number {
+  const [first, second] = blocks;
+  if (first === undefined || second === undefined) {
+    blocks.push(end);
+    return end;
+  }
+  const start = first + GAP.copy(target, first);
+  blocks[1] = start + target.copy(target, start, second, end);
+  return blocks[1];
 }

@@ -174,8 +174,15 @@ it('cuts long strings in long lines, and keeps everything else', async () => {
   const { lines } = await linesOf(path);
   const read = JSON.parse(lines[1] ?? '') as typeof long;
   expect([lines[0], lines[2], read.id, read.list]).toEqual(['{"a":1}', '{"b":2}', 'x', long.list]);
-  expect(long.image.startsWith(read.image) && read.image.length >= 250_000).toBe(true);
-  expect(long.text.startsWith(read.text.slice(0, -2)) && read.text.length > 50_000).toBe(true);
+  for (const name of ['image', 'text'] as const) {
+    const [start = '', end = '', ...others] = read[name].split('\n[output truncated]\n');
+    expect([long[name].startsWith(start), long[name].endsWith(end), others]).toEqual([
+      true,
+      true,
+      [],
+    ]);
+    expect(Math.min(start.length, end.length)).toBeGreaterThan(33_000);
+  }
 });
 
 it('a long line stays JSON wherever it is split and cut', () => {
@@ -184,19 +191,14 @@ it('a long line stays JSON wherever it is split and cut', () => {
     minLength: 8,
   });
   const line = new PartialLine();
-  const start = Buffer.from(`["${'x'.repeat(750_000)}","${'x'.repeat(299_990)}`);
+  const start = Buffer.from(`["${'x'.repeat(750_000)}","${'x'.repeat(499_990)}`);
   fc.assert(
     fc.property(ends, fc.integer({ min: 1, max: 7 }), (end, size) => {
       line.add(start);
       const rest = Buffer.from(JSON.stringify([end, end]).slice(2));
       for (let at = 0; at < rest.length; at += size) line.add(rest.subarray(at, at + size));
-      const [first = '', cut = '', whole] = JSON.parse(line.take()) as string[];
-      // A character that was cut is replaced.
-      expect([
-        first.length,
-        end.startsWith(cut.slice(299_990).replace(/\ufffd+$/, '')),
-        whole,
-      ]).toEqual([300_000, true, end]);
+      const [, cut = '', whole] = JSON.parse(line.take()) as string[];
+      expect([cut.endsWith(`x${end}`), whole]).toEqual([true, end]);
     }),
     { numRuns: 40 },
   );
