@@ -23,6 +23,7 @@ import {
   rewindEvent,
   type SessionMove,
   type StepParts,
+  SubagentMessages,
   thinkingText,
   type TranscriptStep,
   transcriptStep,
@@ -35,6 +36,7 @@ import { type ClosedPlan, ToolCalls } from './transcript-calls.js';
 import {
   findAddedPrompt,
   findParent,
+  findSubagentId,
   parseUserLine,
   type Title,
   updateTitle,
@@ -48,6 +50,7 @@ import {
   toEndId,
   toMovedPrompt,
 } from './transcript-prompts.js';
+import { ShellCommands } from './transcript-shell.js';
 import { TokenCounter, withUniqueId } from './transcript-tokens.js';
 
 /** How soon the agent leaves the session after a plan is approved with "clear context". */
@@ -104,6 +107,8 @@ export class TranscriptSession {
       this.#closedPlan = plan;
     },
   );
+  readonly #shell = new ShellCommands((hook, parts) => this.#step(hook, parts));
+  readonly #subagentMessages = new SubagentMessages();
   readonly #tokens = new TokenCounter((parts) => this.#step('Answer', parts));
   /** Counts the subagent responses that `progress` lines repeat. */
   readonly #progressTokens = new TokenCounter((parts) => this.#step('Answer', parts));
@@ -200,8 +205,12 @@ export class TranscriptSession {
     return [this.#step('Title', { id, time: this.#time, event })];
   }
 
-  /** Closes whatever is open, at the next prompt or the end of the file. */
+  /** Closes whatever is open at the end of the file. */
   end(): readonly TranscriptStep[] {
+    return [...this.#close(), ...this.#reportShellTurns()];
+  }
+
+  #close(): readonly TranscriptStep[] {
     this.#calls.dropEarlyResults();
     const heldSteps = [...this.#progressTokens.flush(), ...this.#releasePlan('denied')];
     return [...heldSteps, ...this.#startTurn(), ...this.#endTurn()];
@@ -281,6 +290,7 @@ export class TranscriptSession {
     const user = parseUserLine(line);
     if (user === 'interrupted') return this.#interrupt(time);
     if (typeof user === 'string') {
+      if (this.#pendingPrompt?.kind === 'command') this.#shell.add(this.#pendingPrompt, line, time);
       this.#followCommand(user, time);
       return [];
     }
@@ -298,7 +308,7 @@ export class TranscriptSession {
       return [];
     }
 
-    const steps = user.kind === 'queued' ? this.#startTurn() : this.end();
+    const steps = user.kind === 'queued' ? this.#startTurn() : this.#close();
     this.#isCopy = false;
     this.#pendingPrompt = { ...next, isEarly: user.kind === 'queued' && this.#state === 'open' };
     return [...steps, ...this.#reportRewind(line, next), ...this.#reportExit(next.prompt, time)];
@@ -335,21 +345,31 @@ export class TranscriptSession {
     this.#pendingPrompt = undefined;
     this.#command = undefined;
     if (prompt === undefined || (prompt.kind === 'command' && response === undefined)) return [];
-    const { run, time, cwd } = prompt;
 
-    const steps = [...this.#reportLastMessage()];
-    if (!this.#isStarted) {
-      const members = { cwd, model: response?.model };
-      steps.push(this.#step('SessionStart', { id: `session ${this.#session}`, time, members }));
-      steps.push(...this.#reportTitle());
-    }
-    this.#isStarted = true;
+    const call = this.#shell.takeCall(prompt);
+    const steps = [
+      ...this.#reportLastMessage(),
+      ...this.#reportShellTurns(response?.model),
+      ...this.#startSession(prompt, response?.model),
+    ];
     this.#hasStopped = false;
     this.#latestPrompt = prompt;
-    this.#run = run;
+    this.#run = prompt.run;
     this.#endId = toEndId(prompt);
     this.#state = 'open';
-    return [...steps, this.#reportPrompt(prompt), ...this.#changeBranch(prompt)];
+    return [...steps, this.#reportPrompt(prompt), ...this.#changeBranch(prompt), ...call];
+  }
+
+  #startSession({ time, cwd }: Prompt, model: string | undefined): readonly TranscriptStep[] {
+    if (this.#isStarted) return [];
+    this.#isStarted = true;
+    const parts = { id: `session ${this.#session}`, time, members: { cwd, model } };
+    return [this.#step('SessionStart', parts), ...this.#reportTitle()];
+  }
+
+  #reportShellTurns(model?: string): readonly TranscriptStep[] {
+    const { first } = this.#shell;
+    return first ? [...this.#startSession(first, model), ...this.#shell.takeTurns()] : [];
   }
 
   #reportPrompt(input: Prompt): TranscriptStep {
@@ -381,9 +401,7 @@ export class TranscriptSession {
     const message = withUniqueId(raw, line, this.#pendingPrompt?.run ?? this.#run);
     const blocks = objects(message.content);
     const text = messageText(message.content);
-    if (line.isSidechain === true) {
-      return [...this.#tokens.read(message, time), ...this.#calls.start(blocks, line, time)];
-    }
+    if (line.isSidechain === true) return this.#readSubagentResponse(line, message, time);
     if (this.#isCopiedResponse(line, time)) return this.#skipCopy(raw);
     if (line.isApiErrorMessage === true) {
       this.#assumePrompt(line, time);
@@ -417,6 +435,17 @@ export class TranscriptSession {
     return isLast && text !== undefined ? [...steps, ...this.#endTurn()] : steps;
   }
 
+  #readSubagentResponse(line: JsonObject, message: JsonObject, time: number): TranscriptStep[] {
+    const subagent = findSubagentId(line) ?? '';
+    const id = firstString(line, 'uuid') ?? '';
+    this.#subagentMessages.hold(subagent, { id, text: messageText(message.content), time });
+    const tokens = this.#tokens.read(message, time);
+    const calls = this.#calls.start(objects(message.content), line, time);
+    const said = calls.length === 0 ? [] : this.#subagentMessages.take(subagent);
+    const messages = said.map((each) => this.#toMessageStep(each, each.time, subagent));
+    return [...tokens, ...messages, ...calls];
+  }
+
   /** Returns whether a response ends its turn. After an unknown reason, more may follow. */
   #readStopReason(message: JsonObject): boolean {
     const reason = ownString(message, 'stop_reason');
@@ -429,6 +458,7 @@ export class TranscriptSession {
     if (id !== this.#lastCopiedId) this.copies += 1;
     this.#lastCopiedId = id;
     this.#isCopy = true;
+    this.#shell.clear();
     this.#latestPrompt = this.#pendingPrompt ?? this.#latestPrompt;
     this.#pendingPrompt = undefined;
     this.#tokens.markAsFork();
@@ -472,8 +502,12 @@ export class TranscriptSession {
 
   #reportMessage(message: AgentMessage | undefined, time: number): readonly TranscriptStep[] {
     if (message === undefined || !hasText(message) || !this.#isStarted) return [];
-    const event = messageEvent(AGENT, message);
-    return [this.#step('Message', { id: `message ${message.id}`, time, event })];
+    return [this.#toMessageStep(message, time)];
+  }
+
+  #toMessageStep(message: AgentMessage, time: number, author?: string): TranscriptStep {
+    const parts = { id: `message ${message.id}`, time, event: messageEvent(AGENT, message) };
+    return this.#step('Message', author ? { ...parts, members: { agent_id: author } } : parts);
   }
 
   /**

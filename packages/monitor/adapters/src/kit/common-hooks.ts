@@ -82,8 +82,9 @@ export function commonSpec(agent: string): CommonSpec {
         const result = call.value('tool_response');
         const duration_ms = call.count('duration_ms');
         const message = findMcpError(result);
+        const status = call.flag('is_unknown') ? 'unknown' : undefined;
         return message === undefined
-          ? { type: 'tool.completed', tool, data: { result, duration_ms } }
+          ? { type: 'tool.completed', tool, data: { result, status, duration_ms } }
           : { type: 'tool.failed', tool, data: { error: { message }, duration_ms } };
       },
       PostToolUseFailure: (call) => ({

@@ -26,9 +26,10 @@ export {
   noticeEvent,
   promptEvent,
   unannouncedPromptEvent,
+  unescapeXml,
 } from './prompts.js';
 export type { Cell, Keystroke, Replies, Screen, ShowsSession, TerminalInput } from './replies.js';
-export { isNumbered } from './call-ids.js';
+export { isNumbered, toAgentCallId } from './call-ids.js';
 export type { Startup } from './startup.js';
 export {
   deriveIdempotencyKey,
@@ -44,7 +45,13 @@ export {
   schemaFields,
 } from './forms.js';
 export { isTurnDetail } from './hook-event.js';
-export { findTaskReport, hasText, messageEvent, thinkingText } from './messages.js';
+export {
+  findTaskReport,
+  hasText,
+  messageEvent,
+  SubagentMessages,
+  thinkingText,
+} from './messages.js';
 export { UNKNOWN } from './observation.js';
 export { describeQuestions, describeSchema } from './preview/descriptions.js';
 export { retryEvent, taskEvent } from './progress.js';

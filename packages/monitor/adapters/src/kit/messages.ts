@@ -2,7 +2,7 @@
 // use a vendor type with the payload from AEP-0007 §2.
 import { vendorEvent } from '@aepkit/model/activity/vendor-events';
 import { MAX_IDENTIFIER_LENGTH } from '@aepkit/taxonomy/internal';
-import { ownString } from '@aepkit/utils';
+import { BoundedMap, ownString } from '@aepkit/utils';
 
 import type { HookCall } from './hook-call.js';
 import type { HookEvent } from './hook-event.js';
@@ -55,6 +55,27 @@ export function mapMessage(agent: string, call: HookCall): HookEvent {
     subagent: call.identifier('subagent'),
     isAnswer: call.flag('isAnswer'),
   });
+}
+
+const MAX_SUBAGENTS = 100;
+const MAX_HELD_MESSAGES = 100;
+
+type TimedMessage = AgentMessage & { readonly time: number };
+
+/** Holds what subagents say until their next call. Without one, it was their report. */
+export class SubagentMessages {
+  readonly #held = new BoundedMap<readonly TimedMessage[]>(MAX_SUBAGENTS);
+
+  hold(subagent: string, { id, text, time }: TimedMessage): void {
+    const messages = [...(this.#held.get(subagent) ?? []), { id, text, time, subagent }];
+    if (hasText({ text })) this.#held.set(subagent, messages.slice(-MAX_HELD_MESSAGES));
+  }
+
+  take(subagent = ''): readonly TimedMessage[] {
+    const messages = this.#held.get(subagent) ?? [];
+    this.#held.delete(subagent);
+    return messages;
+  }
 }
 
 const TASK_NOTICE = /^\s*<task-notification>\s*<task-id>([\w-]{1,100})<\/task-id>/;

@@ -2,6 +2,7 @@ import type { JsonValue } from '@aepkit/envelope';
 
 import {
   own,
+  ownCount,
   ownString,
   ownTime,
   type SessionCalls,
@@ -52,5 +53,22 @@ function readLine(calls: SessionCalls, line: JsonValue, header: SessionHeader): 
 function reportEntry(calls: SessionCalls, message: unknown): void {
   // A retry's stored step ids use its first response, so split here. `withRules` rejoins the turns.
   if (calls.hasFailed && ownString(message, 'role') === 'assistant') calls.endTurn();
-  reportMessage(calls, message);
+  if (ownString(message, 'role') === 'bashExecution') reportShell(calls, message);
+  else reportMessage(calls, message);
+}
+
+/** Reports a `!` command, as a turn of its own unless the agent is working. */
+function reportShell(calls: SessionCalls, message: unknown): void {
+  const id = `shell-${ownCount(message, 'timestamp')}`;
+  const [command = '', output = ''] = ['command', 'output'].map((name) => ownString(message, name));
+  const code = own(message, 'exitCode');
+  const isTurn = !calls.isWorking || calls.hasFailed;
+  if (isTurn) calls.startTurn(id, `! ${command}`);
+  calls.startCall(id, 'bash', { command });
+  if (code === 0) calls.endCall(id, 'completed', output);
+  else
+    calls.endCall(id, 'failed', typeof code === 'number' ? `Exit code ${code}\n${output}` : output);
+  if (!isTurn) return;
+  if (own(message, 'cancelled') !== true) calls.answered();
+  calls.endTurn();
 }

@@ -145,9 +145,9 @@ function readLines(lines: readonly object[]) {
 
 it.each([
   [
-    'a shell command is a turn only if the model answers it',
+    'a shell command is a turn, whether or not the model answers it',
     [SHELL, user('<bash-stdout>'), SHELL, user('<bash-stdout>', { turnOrigin: 'human' }), ANSWER],
-    ['! ls', 'run.finished'],
+    ['! ls', 'run.finished', '! ls', 'run.finished'],
   ],
   [
     'prompts from the queue share a turn',

@@ -128,6 +128,8 @@ it.each([
   const turn = [
     { hook_event_name: 'SessionStart' },
     { hook_event_name: 'UserPromptSubmit', turn_id: 'm', prompt: '! make' },
+    { hook_event_name: 'PreToolUse', tool_input: { command: 'make' } },
+    { hook_event_name: 'PostToolUse', tool_response: output, is_unknown: true },
     { hook_event_name: end },
   ];
   const parts = [NOTICE, shellPart('running'), ended].map(part);

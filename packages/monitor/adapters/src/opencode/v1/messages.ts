@@ -53,20 +53,23 @@ export function isShellNotice(part: unknown): boolean {
   return isSynthetic && ownString(part, 'text') === 'The following tool was executed by the user';
 }
 
-/**
- * Starts a turn for a `!` command. It has no call, since OpenCode doesn't say whether it failed.
- */
+/** Starts the turn and the call of a `!` command. */
 export function startShell(calls: SessionCalls, id: string, part: unknown): void {
   const command = ownString(own(own(part, 'state'), 'input'), 'command');
   calls.startTurn(id, `! ${command ?? ''}`);
+  calls.startCall(ownString(part, 'callID'), 'bash', { command: command ?? '' });
 }
 
 /** Records the outcome of a `!` command's turn, unless it's still running. */
 export function endShell(calls: SessionCalls, part: unknown): void {
   const state = own(part, 'state');
   if (ownString(state, 'status') !== 'completed') return;
-  if (isAborted(ownString(state, 'output') ?? '')) calls.unfinished();
-  else calls.answered();
+  const output = ownString(state, 'output') ?? '';
+  const id = ownString(part, 'callID');
+  // OpenCode doesn't say whether it failed.
+  calls.reportCall(id, 'PostToolUse', { tool_response: output, is_unknown: true });
+  calls.endCall(id, 'unfinished');
+  if (!isAborted(output)) calls.answered();
 }
 
 /** Reports the end of the tool call in a message part, unless it's still running. */

@@ -5,7 +5,7 @@ import type { Ceilings } from '@aepkit/adapters/kit';
 import { type Transcript, transcriptLines } from '@aepkit/agents/transcripts';
 
 /** Bump this when readers extract more from the same files, so that every file is read again. */
-export const READER_VERSION = 6;
+export const READER_VERSION = 7;
 
 /** Identifies the first lines of a transcript. */
 export interface Checkpoint {
