@@ -64,7 +64,10 @@ export class SentAnswers {
     if (entry === undefined) return;
     this.#pending.delete(key);
     const title = oneLine(entry.title);
-    const decision = nameDecision(ownString(entry.answer, 'option'), entry.tool);
+    const decision = nameDecision({
+      decision: ownString(entry.answer, 'option'),
+      tool: entry.tool,
+    }).label;
     this.#results.push(
       problem === undefined
         ? `${paint.green(decision)} · ${title}`

@@ -4,6 +4,7 @@ import {
   type Client,
   countMissingLines,
   CUT_NOTE,
+  listSteps,
   SHELL_EDITS_NOTE,
 } from '@aepkit/model/api/client';
 import { formatCount } from '@aepkit/utils';
@@ -23,6 +24,7 @@ import {
 import { formatClock, formatDate, joinParts, visible } from '../lib/format.js';
 import { sum } from '../lib/utils.js';
 import { HasScript } from '../markdown/code-block.js';
+import { Markdown } from '../markdown/markdown.js';
 import { loadGrammars } from '../syntax/syntax.js';
 import { IsWhole } from '../ui/text.js';
 import styles from './styles.css?inline';
@@ -79,7 +81,8 @@ function Document({ session, agent, parts, isCut, changes }: SessionDocument & {
   );
 }
 
-function renderPart({ item, calls }: SessionDocument['parts'][number]) {
+function renderPart(part: SessionDocument['parts'][number]) {
+  const { item, calls } = part;
   const text = 'text' in item && item.text !== null && <ItemText item={item} text={item.text} />;
   if (!isStep(item)) {
     return (
@@ -100,10 +103,19 @@ function renderPart({ item, calls }: SessionDocument['parts'][number]) {
       ) : (
         <Closed line={line}>
           {text && <div class="markdown">{text}</div>}
-          {calls.map(isOneCall ? renderDetails : renderCall)}
+          {isOneCall ? calls.map(renderDetails) : listSteps(part).map(renderStep)}
         </Closed>
       )}
       {item.kind === 'call' && <StepError call={item.call} />}
+    </div>
+  );
+}
+
+function renderStep(step: CallDetails | string) {
+  if (typeof step !== 'string') return renderCall(step);
+  return (
+    <div class="markdown">
+      <Markdown text={step} />
     </div>
   );
 }

@@ -32,7 +32,7 @@ export function describeResult(request: Request | undefined, isFromHere: boolean
   if (outcome === 'expired') return 'Nobody answered in time';
   if (request === undefined || outcome !== 'answered') return 'No longer waiting';
 
-  const decision = nameDecision(request.decision, request.tool);
+  const decision = nameDecision(request).label;
   const browserLocation = isFromHere ? '' : 'elsewhere';
   const location =
     request.decidedVia === 'control'

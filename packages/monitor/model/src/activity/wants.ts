@@ -42,23 +42,38 @@ export function phraseWant(request: Pick<Request, 'kind' | 'tool'>): string {
   return object === '' ? words : `${words} ${object}`;
 }
 
-const DECISIONS = new Map<string | null | undefined, string>([
-  ['allow', 'Allowed'],
-  ['always-allow', 'Allowed and rule saved'],
-  ['deny', 'Denied'],
+/** Each decision as a label, and as what "you" did. */
+const DECISIONS = new Map<string | null | undefined, readonly [label: string, phrase?: string]>([
+  ['allow', ['Allowed']],
+  ['always-allow', ['Allowed and rule saved', 'allowed, rule saved']],
+  ['deny', ['Denied']],
+  ['not-allowed', ['Not allowed', 'didn’t allow']],
   // Stored answers to guardrails can have this id.
-  ['deny-call', 'Denied'],
-  ['go-on', 'Continued'],
-  ['stop', 'Stopped'],
+  ['deny-call', ['Denied']],
+  ['go-on', ['Continued']],
+  ['stop', ['Stopped']],
 ]);
-const PLAN_DECISIONS = new Map<string | null | undefined, string>([
-  ['allow', 'Approved'],
-  ['always-allow', 'Approved'],
-  ['deny', 'Changes requested'],
+const PLAN_DECISIONS: typeof DECISIONS = new Map([
+  ['allow', ['Approved']],
+  ['always-allow', ['Approved', 'approved and accepted edits']],
+  ['deny', ['Changes requested', 'requested changes']],
+  ['not-allowed', ['Not approved', 'didn’t approve']],
 ]);
 
-/** Returns the label for a confirmed decision, such as `Allowed`. */
-export function nameDecision(option: string | null | undefined, tool: string | null): string {
-  const isPlan = findToolAction(tool ?? '') === 'plan';
-  return (isPlan ? PLAN_DECISIONS : DECISIONS).get(option) ?? 'Answered';
+interface Decided {
+  readonly decision: string | null | undefined;
+  readonly tool: string | null;
+  readonly decidedVia?: string | null;
+}
+
+/** Words a confirmed decision, as in `Allowed` and "you `allowed`". */
+export function nameDecision({ decision, tool, decidedVia }: Decided): {
+  label: string;
+  phrase: string;
+} {
+  const names = findToolAction(tool ?? '') === 'plan' ? PLAN_DECISIONS : DECISIONS;
+  // Agents report Esc in their terminal just like "No".
+  const isUnclear = decision === 'deny' && decidedVia === 'oob';
+  const [label, phrase] = names.get(isUnclear ? 'not-allowed' : decision) ?? ['Answered'];
+  return { label, phrase: phrase ?? label.toLowerCase() };
 }

@@ -29,7 +29,7 @@ export {
   formatChange,
   SHELL_EDITS_NOTE,
 } from './client/diff-text.js';
-export { readConversation } from './client/conversation.js';
+export { listSteps, readConversation } from './client/conversation.js';
 export { firstEventCommand } from './client/first-event.js';
 export { MAX_PAGE_ROWS, MAX_REPLY_CHARS, WHOLE_TEXT_CHARS } from './page-size.js';
 export {

@@ -1,5 +1,6 @@
 import { MAX_PAGE_ROWS, WHOLE_TEXT_CHARS } from '../page-size.js';
-import type { ConversationItem } from '../routes/conversation.js';
+import type { ConversationItem, SessionDocument } from '../routes/conversation.js';
+import type { CallDetails } from '../routes/rows.js';
 import type { Client } from './client.js';
 
 /**
@@ -27,4 +28,18 @@ export async function* readConversation(
     if (page.items.length === 0 || next >= page.total) return;
     start = { from: next };
   }
+}
+
+/** Returns the calls of an export's part in order, with its subagent's messages between them. */
+export function listSteps({
+  calls,
+  messages,
+}: SessionDocument['parts'][number]): (CallDetails | string)[] {
+  const texts = Map.groupBy(messages, ({ before }) => before);
+  const textsBefore = (call: number | null) =>
+    texts.get(call)?.flatMap(({ text }) => text ?? []) ?? [];
+  return [
+    ...calls.flatMap((each) => [...textsBefore(each.call.number), each]),
+    ...textsBefore(null),
+  ];
 }

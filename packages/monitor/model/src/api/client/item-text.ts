@@ -7,6 +7,7 @@ import {
   findToolAction,
   formatDuration,
   formatLineCounts,
+  nameDecision,
   nameTool,
   OUTCOME_NAMES,
 } from '../../activity/index.js';
@@ -34,16 +35,6 @@ const EDIT_VERBS = [
   ['added', 'Created'],
   ['deleted', 'Deleted'],
 ] as const;
-const DECISIONS = new Map([
-  ['allow', 'you allowed'],
-  ['always-allow', 'you allowed, rule saved'],
-  ['deny', 'you denied'],
-]);
-const PLAN_DECISIONS = new Map([
-  ['allow', 'you approved'],
-  ['always-allow', 'you approved and accepted edits'],
-  ['deny', 'you requested changes'],
-]);
 
 /**
  * Summarizes an item, such as "Edited a.ts, b.ts (+3 −1)". Plans and subagents yield their heading,
@@ -65,7 +56,7 @@ export function describeItem(item: ConversationItem, style: LineStyle): string {
     case 'call':
       return describeCall(item, style);
     case 'plan':
-      return `Proposed a plan${describeDecision(item.request, PLAN_DECISIONS)}${describeError(item.call, style)}`;
+      return `Proposed a plan${describeDecision(item.request)}${describeError(item.call, style)}`;
     case 'subagent': {
       const ms = item.ms === null ? '' : `, ${formatDuration(item.ms)}`;
       const title = item.title === null ? '' : `: ${plain(item.title)}`;
@@ -129,8 +120,8 @@ export function describeCall(
   const label = formatCallLabel(call, style);
   const times = count === 1 ? '' : ` ${count} times`;
   const error = describeError(call, style);
-  if (call.outcome === 'denied' && confirmedDecision(request) === 'deny') {
-    return `You denied ${label}${error}`;
+  if (call.outcome === 'denied' && request?.outcome === 'answered' && request.decision === 'deny') {
+    return `You ${nameDecision(request).phrase} ${label}${error}`;
   }
   const lines: Readonly<Record<Call['outcome'], string>> = {
     running: request?.outcome === 'open' ? `${label} needs you` : `Running ${label}`,
@@ -186,13 +177,9 @@ function describeQuestions({ questions }: ItemOf<'question'>, { plain }: LineSty
 }
 
 /** Only a decision that the agent has confirmed counts. */
-function confirmedDecision(request: Request | null): string | null {
-  return request?.outcome === 'answered' ? request.decision : null;
-}
-
-function describeDecision(request: Request | null, names = DECISIONS): string {
-  const words = names.get(confirmedDecision(request) ?? '');
-  return words === undefined ? '' : ` (${words})`;
+function describeDecision(request: Request | null): string {
+  const isDecided = request?.outcome === 'answered' && request.decision !== null;
+  return isDecided ? ` (you ${nameDecision(request).phrase})` : '';
 }
 
 function truncate(text: string): string {

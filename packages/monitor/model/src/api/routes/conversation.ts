@@ -113,14 +113,21 @@ export type Conversation = Data<typeof CONVERSATION>;
 
 const DOCUMENT = Type.Object({
   session: SESSION,
-  parts: Type.Array(Type.Object({ item: CONVERSATION_ITEM, calls: Type.Array(CALL_DETAILS) })),
+  parts: Type.Array(
+    Type.Object({
+      item: CONVERSATION_ITEM,
+      calls: Type.Array(CALL_DETAILS),
+      messages: Type.Array(Type.Object({ text: CONTENT, before: NUMBER_OR_NULL })),
+    }),
+  ),
   isCut: Type.Boolean(),
   todos: Type.Array(TODO),
   changes: CHANGED_FILES,
 });
 /**
  * What an export shows, without secrets: each item with its whole text and its calls, including a
- * subagent's. If `isCut` is set, the rest was too long.
+ * subagent's. `messages` is what that subagent said, each `before` the call with that number. If
+ * `isCut` is set, the rest was too long.
  */
 export type SessionDocument = Data<typeof DOCUMENT>;
 

@@ -9,10 +9,10 @@ const WORK = { outcome: null, tests: null, changedFiles: 0 };
 const SESSION = { ...FACTS, ...WORK, name: 'Shop', startedAt: 0 } as Session;
 
 /** Returns the document for one item, without its heading. */
-function render(kind: string, text: string): string {
+function render(kind: string, text: string, call: object | null = null): string {
   const questions = [{ question: 'Which?', answer: text }];
-  const item = { kind, id: 'item-1', time: 0, turn: 1, text, request: null, questions };
-  const parts = [{ item: item as ConversationItem, calls: [] }];
+  const item = { kind, id: 'item-1', time: 0, turn: 1, text, request: null, call, questions };
+  const parts = [{ item: item as ConversationItem, calls: [], messages: [] }];
   const changes = { textState: 'shown', total: 0 } as ChangedFiles;
   const markdown = toMarkdown({ session: SESSION, parts, isCut: false, changes, todos: [] });
   return markdown.replace(/^[^]*? has them\.\n\n/, '');
@@ -55,4 +55,15 @@ it.each(['text', 'prompt', 'plan'])('an image or HTML in a %s stays text', (kind
 
 it('many backticks do not stop the export', () => {
   expect(render('text', `<b>${'` '.repeat(500_000)}x`)).toMatch(/x\n> ```\n$/);
+});
+
+it("a plan's rejection has its whole reason, and a short one only once", () => {
+  const reject = (error: string) => render('plan', 'The plan', { outcome: 'denied', error });
+  expect(reject(`${'Think again. '.repeat(100)}Last words`)).toContain('Last words');
+  expect(reject('Too slow').match(/Too slow/g)).toHaveLength(1);
+});
+
+it('a notice has its whole text, and a short one only once', () => {
+  expect(render('notice', `${'Found one. '.repeat(100)}Last words`)).toContain('Last words');
+  expect(render('notice', 'Found one').match(/Found one/g)).toHaveLength(1);
 });

@@ -2,6 +2,7 @@
 import type { Principal } from '@aepkit/access';
 import type { HistoryReader, SessionSummary } from '@aepkit/history';
 import { openMemoryHistory } from '@aepkit/history/memory';
+import { findMessageText } from '@aepkit/model/activity';
 import { type CallDetails, ROUTES, type SessionDocument } from '@aepkit/model/api';
 import type { AddRoute } from '@aepkit/model/api/server';
 import { Slices } from '@aepkit/utils/slices';
@@ -87,7 +88,8 @@ async function readParts(
   const slices = new Slices();
   let chars = 0;
   for await (const item of readItems(session, entries, Infinity)) {
-    const numbers = listOwnCalls(entries[parts.length]).filter((number) => !listed.has(number));
+    const entry = entries[parts.length];
+    const numbers = listOwnCalls(entry).filter((number) => !listed.has(number));
     const rows = await session.readRows('calls', numbers);
     const calls: CallDetails[] = [];
     chars += JSON.stringify(item).length;
@@ -99,10 +101,23 @@ async function readParts(
       chars += JSON.stringify(details).length;
       await slices.next();
     }
-    parts.push({ item, calls });
+    const messages = await readSubagentMessages(session, entry);
+    chars += JSON.stringify(messages).length;
+    parts.push({ item, calls, messages });
     if (chars > MAX_CHARS) return { parts, isCut: true };
   }
   return { parts, isCut: false };
+}
+
+/** Returns what an entry's subagent said, each text with the call that followed it. */
+async function readSubagentMessages(session: OpenSession, entry: Entry | undefined) {
+  const { calls = [], messages = [] } = (entry && 'work' in entry && entry.work) || {};
+  const texts = [];
+  for (const { event, time } of messages) {
+    const text = findMessageText(await session.readData(event)) ?? null;
+    texts.push({ text, before: calls.find(({ startedAt }) => startedAt >= time)?.number ?? null });
+  }
+  return texts;
 }
 
 /** Returns the numbers of an entry's calls and of its subagent's. A plan's item is its input. */

@@ -90,7 +90,8 @@ class ItemReader {
         return await this.#readMessage(entry.row);
       case 'request': {
         const { text: question, tool, answer } = entry.row;
-        const label = tool === GUARDRAIL_SUBJECT ? nameDecision(answer, tool) : undefined;
+        const label =
+          tool === GUARDRAIL_SUBJECT ? nameDecision({ decision: answer, tool }).label : undefined;
         const request = viewRequest(entry.row);
         return { kind: 'question', questions: [{ question, answer: label ?? answer }], request };
       }
@@ -148,13 +149,14 @@ class ItemReader {
     };
   }
 
-  async #readMessage({ kind, event }: StoredRow<'messages'>): Promise<ItemBody> {
+  async #readMessage({ kind, event, subagent }: StoredRow<'messages'>): Promise<ItemBody> {
     if (kind === 'compaction') return this.#toNotice(COMPACTED);
     const text = this.#truncate(findMessageText(await this.#session.readData(event)));
     if (kind === 'prompt') return { kind, ...text, startsTurn: false };
     if (kind === 'plan') return { kind, ...text, call: null, request: null };
-    // The call that started this subagent is unknown, so show its report as a notice.
-    if (kind === 'report') return { kind: 'notice', ...text, startsTurn: false };
+    // The call that started this subagent is unknown, so show its text as a notice.
+    if (kind === 'report' || (kind === 'text' && subagent !== null))
+      return { kind: 'notice', ...text, startsTurn: false };
     return { kind: kind === 'thinking' ? kind : 'text', ...text };
   }
 

@@ -9,6 +9,7 @@ import {
   splitInput,
 } from '@aepkit/model/activity';
 import type {
+  Call,
   CallDetails,
   ChangedFile,
   ChangedFiles,
@@ -23,6 +24,7 @@ import {
   describeCall,
   describeItem,
   formatChange,
+  listSteps,
   SHELL_EDITS_NOTE,
 } from '@aepkit/model/api/client';
 import { formatCount, isObject } from '@aepkit/utils';
@@ -90,11 +92,16 @@ function toHeading(summary: Session): string {
   return [`# ${escapeMarkdown(name)}`, '', ...lines].join('\n');
 }
 
-function toPart({ item, calls }: SessionDocument['parts'][number], folder: string | null): string {
+function toPart(part: SessionDocument['parts'][number], folder: string | null): string {
+  const { item } = part;
   // These items only summarize their calls.
   const isReplaced = item.kind === 'call' || item.kind === 'calls';
   const request = item.kind === 'call' ? item.request : null;
-  const lines = calls.flatMap((call) => toCallLines(call, request, folder));
+  const lines = listSteps(part).flatMap((step) =>
+    typeof step === 'string'
+      ? `- Subagent:\n${indent(quote(step))}`
+      : toCallLines(step, request, folder),
+  );
   return (isReplaced ? lines : [toBlock(item), ...lines.map(indent)]).join('\n');
 }
 
@@ -102,20 +109,30 @@ function toPart({ item, calls }: SessionDocument['parts'][number], folder: strin
 function toCallLines(details: CallDetails, request: Request | null, folder: string | null) {
   const { call, input } = details;
   const line = describeCall({ call, count: 1, request }, STYLE);
-  const isInLine = (value: unknown, format = toCode): boolean =>
-    typeof value === 'string' && value === toLine(value) && line.includes(format(value));
   const isPathInLine = (value: unknown): boolean =>
-    typeof value === 'string' && isInLine(shortenPaths(value, folder));
+    typeof value === 'string' && isInLine(line, shortenPaths(value, folder), toCode);
 
   const { command, rest } = splitInput(call.tool, input);
   const fields = isObject(rest) ? Object.values(rest) : [rest];
-  const note = call.outcome === 'denied' ? call.error : null;
   const blocks = [
     ...(command === undefined || isPathInLine(command) ? [] : [command]),
     ...(rest === undefined || fields.every(isPathInLine) ? [] : [formatData(rest)]),
-    ...(note === null || isInLine(note, escapeMarkdown) ? [] : [note]),
   ];
-  return [`- ${line}`, ...blocks.map((text) => indent(quoteLines(toCodeBlock(text))))];
+  const inputLines = blocks.map((text) => indent(quoteLines(toCodeBlock(text))));
+  return [`- ${line}`, ...inputLines, ...quoteDenial(line, call)];
+}
+
+function isInLine(line: string, text: string, format = escapeMarkdown): boolean {
+  return text === toLine(text) && line.includes(format(text));
+}
+
+/** Quotes a text in full, unless its line already shows all of it. */
+function quoteRest(line: string, text: string | null): string[] {
+  return text === null || isInLine(line, text) ? [] : [quoteLines(toCodeBlock(text))];
+}
+
+function quoteDenial(line: string, call: Call | null): string[] {
+  return call?.outcome === 'denied' ? quoteRest(line, call.error).map(indent) : [];
 }
 
 function toBlock(item: ConversationItem): string {
@@ -125,17 +142,19 @@ function toBlock(item: ConversationItem): string {
     case 'notice': {
       const heading = item.startsTurn ? `## Turn ${item.turn}, ${formatUtc(item.time)}\n\n` : '';
       if (item.text === null) return heading.trim();
-      return (
-        heading + (item.kind === 'prompt' ? `**You:**\n\n${quoteTyped(item.text)}` : `*${line}*`)
-      );
+      if (item.kind === 'prompt') return `${heading}**You:**\n\n${quoteTyped(item.text)}`;
+      return [`${heading}*${line}*`, ...quoteRest(line, item.text)].join('\n\n');
     }
     case 'text':
       return `**Agent:**\n\n${quote(item.text ?? '')}`;
     case 'end':
-      return `**${line}**`;
+      return [`**${line}**`, ...quoteRest(line, item.text)].join('\n\n');
     case 'plan':
-    case 'subagent':
-      return item.text === null ? `- ${line}` : `- ${line}\n${indent(quote(item.text))}`;
+    case 'subagent': {
+      const text = item.text === null ? [] : [indent(quote(item.text))];
+      const reason = quoteDenial(line, item.call).map((block) => `  - Reason:\n${indent(block)}`);
+      return [`- ${line}`, ...text, ...reason].join('\n');
+    }
     case 'question':
       return item.questions.map(toAnswer).join('\n') || `- ${line}`;
     default:

@@ -80,7 +80,7 @@ export async function readRecap(
 }
 
 function isText(entry: Entry | undefined): boolean {
-  return entry?.kind === 'message' && entry.row.kind === 'text';
+  return entry?.kind === 'message' && entry.row.kind === 'text' && entry.row.subagent === null;
 }
 
 /** Skips notices, which take the place of a prompt in turns that the agent started itself. */

@@ -8,6 +8,8 @@ type MessageRow = StoredRow<'messages'>;
 
 export interface SubagentWork {
   readonly calls: CallRow[];
+  /** What it said between its calls. */
+  readonly messages: MessageRow[];
   /** Its latest report, unless that is the result of the call. */
   report?: MessageRow;
 }
@@ -39,7 +41,7 @@ export function linkSubagents({ calls, messages }: SessionRows): Subagents {
     if (!startsSubagent(call)) continue;
 
     // Nested subagents count toward the outer one.
-    const work = owner ?? { calls: [] };
+    const work = owner ?? { calls: [], messages: [] };
     if (owner === undefined) byCall.set(call.number, work);
     const id = idsByCall.get(call.number);
     if (id === undefined) unassignedWork.push(work);
@@ -48,7 +50,11 @@ export function linkSubagents({ calls, messages }: SessionRows): Subagents {
     if (call.callId !== null) byId.set(call.callId, work);
   }
 
-  addReports(byId, messages.values());
+  for (const message of messages.values()) {
+    const work = byId.get(message.subagent ?? '');
+    if (work !== undefined && message.kind === 'report') work.report = message;
+    if (message.kind === 'text') work?.messages.push(message);
+  }
   return { byCall, byId };
 }
 
@@ -59,13 +65,6 @@ function mapSubagentIds(messages: Iterable<MessageRow>): ReadonlyMap<number | nu
     if (kind === 'delegation' && subagent !== null) idsByCall.set(call, subagent);
   }
   return idsByCall;
-}
-
-function addReports(byId: Subagents['byId'], messages: Iterable<MessageRow>): void {
-  for (const message of messages) {
-    const work = message.kind === 'report' ? byId.get(message.subagent ?? '') : undefined;
-    if (work !== undefined) work.report = message;
-  }
 }
 
 function startsSubagent({ tool, outcome }: CallRow): boolean {
