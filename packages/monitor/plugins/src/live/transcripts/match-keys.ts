@@ -3,6 +3,9 @@ import { type AepEvent, timeMs } from '@aepkit/envelope';
 import { vendorName } from '@aepkit/model/activity';
 import { ownString } from '@aepkit/utils';
 
+/** The maximum gap between a hook call and the matching transcript line. */
+export const MATCH_WINDOW_MS = 5000;
+
 /**
  * Identifies a call without an id, as in Gemini CLI, by its tool and input. Returns undefined for a
  * call's end, at capture level `none`, and if only the transcript has an id, since its input may

@@ -6,10 +6,15 @@ import { plainType, type VendorName, vendorName, vendorType } from '@aepkit/mode
 import { defined, ownString } from '@aepkit/utils';
 
 import { isImported, toLocalKey } from '../ingest/step-ids.js';
-import { toBoundary, toCallSignature, toMatchKey, toNumberedCallKey } from './match-keys.js';
-
-/** The maximum gap between a hook call and the matching transcript line. */
-const MATCH_WINDOW_MS = 5000;
+import { HookLevels } from './hook-levels.js';
+import {
+  MATCH_WINDOW_MS,
+  toBoundary,
+  toCallSignature,
+  toMatchKey,
+  toNumberedCallKey,
+} from './match-keys.js';
+import { NumberedCalls } from './numbered-calls.js';
 
 /** Maps a turn's later end to the vendor Event that corrects the stored one. */
 const CORRECTIONS = new Map<string, VendorName>([
@@ -45,6 +50,8 @@ const VENDOR_TYPES: readonly VendorName[] = [
  * that hooks have reported isn't added again.
  */
 export class StoredSession {
+  readonly hookLevels: HookLevels = new HookLevels();
+  readonly #numberedCalls = new NumberedCalls();
   readonly #history: SessionHistory;
   readonly #agent: string;
   readonly #session: string;
@@ -141,8 +148,11 @@ export class StoredSession {
   async #filterNew(events: readonly AepEvent[]): Promise<AepEvent[]> {
     // A reader can report the same step twice.
     const newEvents = new Map<string, AepEvent>();
-    for (const event of events) {
-      const linked = this.#assignTurnByTime(this.#withStoredLinks(event));
+    const placed = events.map((event) => this.#assignTurnByTime(this.#withStoredRun(event)));
+    this.#numberedCalls.match(placed);
+    for (const event of placed) {
+      const cause = this.#equivalents.get(event.cause ?? '');
+      const linked = { ...this.#numberedCalls.withStoredId(event), ...defined({ cause }) };
       if (this.#mergeReportedTurns(linked) || this.#shouldSkip(linked)) continue;
       const added = this.#toAddition(linked);
       if (added !== undefined) newEvents.set(added.id, added);
@@ -218,6 +228,8 @@ export class StoredSession {
     const { id, type, run, time, cause, subject = '' } = event;
     const matchKey = toMatchKey(event);
     if (matchKey !== undefined) this.#reported.set(matchKey, id);
+    this.hookLevels.add(event);
+    this.#numberedCalls.addReported(event);
     this.#recordFailureWithoutStart(event);
     this.#recordCallWithId(event);
     if (run === undefined) return;
@@ -249,13 +261,12 @@ export class StoredSession {
     this.#reported.set(`call ${call}`, id);
   }
 
-  #withStoredLinks(event: AepEvent): AepEvent {
-    const { run, cause } = event;
+  #withStoredRun(event: AepEvent): AepEvent {
+    const { run } = event;
     if (event.type === 'run.started' && run !== undefined && !this.#reported.has(`run ${run}`)) {
       this.#matchRunByTime(run, timeMs(event.time));
     }
-    const links = { run: this.#runs.get(run ?? ''), cause: this.#equivalents.get(cause ?? '') };
-    return { ...event, ...defined(links) };
+    return { ...event, ...defined({ run: this.#runs.get(run ?? '') }) };
   }
 
   #matchRunByTime(run: string, time: number): void {

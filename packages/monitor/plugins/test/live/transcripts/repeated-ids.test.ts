@@ -199,6 +199,29 @@ it('an import adds only the repeats that hooks missed', async () => {
   expect(calls.map(({ text }) => text).sort()).toEqual(['ls', 'make', 'rm x']);
 });
 
+it.each(['an earlier turn', 'an earlier call'])(
+  'an import neither doubles nor misses a call if hooks missed %s',
+  async (missed) => {
+    const s = claude();
+    const { run } = AGENTS['claude-code'](s);
+    const promptId = newId();
+    const call = { tool_use_id: ID, tool_name: 'Bash', tool_input: { command: 'rm x' } };
+    const members = { session_id: s.id, prompt_id: promptId, prompt: 'Go', tool_response: 'ok' };
+    for (const name of ['UserPromptSubmit', 'PreToolUse', 'PostToolUse', 'SessionEnd']) {
+      await hook('claude-code', { ...members, ...call, hook_event_name: name });
+    }
+
+    const time = missed === 'an earlier turn' ? 300 : 400;
+    const prompt = s.user(time + 5, 'Go', { promptId });
+    const first = run(time + (time === 300 ? 1 : 6), 'make');
+    const start = time === 300 ? [s.user(time, 'Build'), first, prompt] : [prompt, first];
+    write(s.file, start, run(time + 8, 'rm x'));
+    await runImport();
+    expect(await readCalls(s)).toBe('make, rm x');
+    expect(new Set((await show(s)).calls.map(({ callId }) => callId)).size).toBe(2);
+  },
+);
+
 it('a random id is a new call with another input, but not with just a new time', async () => {
   const s = AGENTS['claude-code']();
   const calls = ['make', 'make', 'ls'].map((command, i) => s.run(2 + 2 * i, command, RANDOM_ID));
