@@ -124,11 +124,11 @@ it.each([
   expect((await events())[0]?.data?.result_redacted).toBe(sent);
 });
 
-it('a long result keeps its beginning, without its secrets', async () => {
+it('a long result keeps its start and its end, without its secrets', async () => {
   const { session, events } = await open({ ceiling: 'redacted', maxEventBytes: 4000 });
-  await session.startRun().tool('A', {}, () => `password=hunter2 ${'x '.repeat(4000)}`);
+  await session.startRun().tool('A', {}, () => `password=hunter2 ${'x '.repeat(4000)}end`);
   expect((await events()).at(-1)?.data?.result_redacted).toMatch(
-    /^password=\[REDACTED:secret\] x x .*…$/,
+    /^password=\[REDACTED:secret\] x x .*…\n.+\n….* x end$/,
   );
 });
 

@@ -39,7 +39,7 @@ export const scenarios = [
       await t.agree('after an import', end);
       await t.finds('quince');
       const { stdout } = await t.aep.run('show', await t.sessionId());
-      t.expectNow('aep show', stdout, /denied.*: Use the quince server/);
+      t.expectNow('aep show', stdout, /You didn’t allow.*: Use the quince server/);
     },
   },
   {
