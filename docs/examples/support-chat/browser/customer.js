@@ -42,12 +42,19 @@ function draw({ turns, refunds, pending, isOnline }) {
       { kind: author, text: prompt },
       ...reply.map((part) => toReplyItem(part, pending)),
       ...refunds.filter((refund) => refund.turn_id === id).map(toRefundItem),
-      { kind: 'note', text: ENDINGS[status] },
+      { kind: 'note', text: describeEnding(id, status, refunds) },
     ]
       .filter(({ text }) => text?.trim())
       .map((item, index) => ({ key: `${id}/${index}`, ...item })),
   );
   drawList(find('ol'), items);
+}
+
+/** A refund request outlives its turn, which "Stopped" alone would seem to deny. */
+function describeEnding(turnId, status, refunds) {
+  const ending = ENDINGS[status];
+  const isOpen = refunds.some((refund) => refund.turn_id === turnId && !refund.answer);
+  return ending && isOpen ? `${ending}. Your refund request is still open.` : ending;
 }
 
 function toReplyItem({ id, role, text, answer }, pending) {

@@ -198,6 +198,18 @@ describe('the support chat in Chromium', () => {
     });
   });
 
+  it('a stopped turn says that its refund request is open, until it is withdrawn', async () => {
+    const app = await startApp();
+    const kim = await (await logIn(browser, app.origin, 'kim'))();
+    await kim.send(REFUND);
+    app.write(15);
+    await kim.shows('.refund', [`${CARD}Waiting for a managerWithdraw`]);
+    await kim.button('Stop').click();
+    await kim.shows('.note', [expect.stringMatching(/^Stopped.*still open/)]);
+    await kim.button('Withdraw').click();
+    await kim.shows('.note', ['Stopped']);
+  });
+
   it('a selected word stays selected while its answer grows', async () => {
     const app = await startApp();
     const tab = await (await logIn(browser, app.origin, 'kim'))();
