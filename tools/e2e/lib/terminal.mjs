@@ -81,10 +81,10 @@ export async function openTerminal({ command, cwd, env, socket, log, host = 'tmu
       }),
 
     /** Types a text without sending it. It is pasted, so that a later Enter is not part of it. */
-    async type(text) {
+    async type(text, shown = text) {
       await hosted.paste(text);
       log(`type ${text}`);
-      await terminal.waitFor(text);
+      await terminal.waitFor(shown);
     },
 
     /**

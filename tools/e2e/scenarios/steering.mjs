@@ -238,7 +238,8 @@ export const scenarios = [
     settings: { replies: true },
     expects: 'After an early stop, a reply replaces the restored prompt, unless it was edited.',
     async run(t) {
-      const stopEarly = async (prompt) => {
+      const stopEarly = async (prompt, pasted) => {
+        if (pasted) await t.terminal.type(pasted, /Pasted text/);
         await steps.startThinking(t, prompt, { text: 'Too late.' });
         await t.agree('while the model thinks', steps.WORKING);
         t.expectNow('stop', await send(t, 'stop'), 'accepted');
@@ -256,6 +257,12 @@ export const scenarios = [
       await t.idle('There are five.');
       await t.agree('after the reply', { ...steps.IDLE, title: 'Count the carts' });
       if (t.agent.aepName !== 'claude-code') return;
+
+      await stopEarly('Delete those', '1\n2\n3\n4\n5');
+      await t.terminal.waitFor(/Pasted text/);
+      t.model.script('Count the shelves', [{ text: 'There are six.' }]);
+      t.expectNow('aep reply after a paste', await reply('Count the shelves'), /^Delivered/);
+      await t.idle('There are six.');
 
       await stopEarly('Delete the carts');
       await t.terminal.tmux(['send-keys', '-l', ' of May']);

@@ -97,7 +97,7 @@ export interface TranscriptReader {
   readonly isDetour?: boolean;
   /**
    * The latest prompt until the model responds, if the agent puts it back into its input after an
-   * interrupt.
+   * interrupt. A long paste is replaced by the placeholder that the input shows.
    */
   readonly unansweredPrompt?: string | undefined;
   /** Set once the agent has moved the conversation to another session. */

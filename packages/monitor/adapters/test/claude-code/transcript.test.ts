@@ -222,9 +222,15 @@ it.each([
   expect(findInput(events[0]?.data)).toMatchObject({ file_path: '/srv/cart.ts' });
 });
 
+const PASTED = '<pasted_content id="c8e2">\n$1\n</pasted_content id="c8e2">';
+
 it.each([
   ['B', [user('A'), ANSWER, user('B'), user('[Request interrupted by user]')]],
   [undefined, [user('A'), ANSWER]],
+  [
+    'Fix [Pasted text #1 +2 lines] and [Pasted text #1]',
+    [user('Fix <a\nb\nc> and <d>'.replace(/<([^>]*)>/g, PASTED))],
+  ],
 ])('the prompt without a response is %j', (prompt, lines) => {
   expect(readLines(lines).reader.unansweredPrompt).toBe(prompt);
 });

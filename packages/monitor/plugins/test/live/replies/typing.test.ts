@@ -203,3 +203,13 @@ it.for([
   expect(await type('Go', restored)).toBe(isReplaced);
   expect(agent.sent).toEqual(isReplaced ? ['C-c', '[Go ]', 'Enter'] : []);
 });
+
+it.for([
+  ['Fix [Pasted text #12 +4\n lines]', undefined],
+  ['Fix [Pasted text #12 +5 lines]', 'draft'],
+  ['Fix [Pasted text #12 +4 lines] now', 'draft'],
+] as const)('after a stop has restored a paste, %j is the obstacle %s', async (row) => {
+  const { agent, findObstacle } = createAgent();
+  agent.screen = row[0];
+  expect(await findObstacle(false, 'Fix \n\n[Pasted text #1 +4 lines]\n')).toBe(row[1]);
+});
