@@ -12,7 +12,9 @@ import { readInput } from './replies.js';
 /** The chord that stops background subagents, repeated to confirm. */
 const STOP_SUBAGENTS: readonly Keystroke[] = ['C-x', 'C-k', 'C-x', 'C-k'];
 /** The footer while something runs in the background. */
-const SUBAGENT_HINT = /· (?:↓ to manage|\/tasks to see subagents)/;
+const BACKGROUND_HINT = /· (?:↓ to manage|\/tasks to see subagents)/;
+/** Beside a subagent, these are counted as "background tasks" instead. */
+const ONLY_COMMANDS = /· \d+ (?:shell|monitor)s?\b/;
 
 export const steering: Steering = {
   pausePoints: {
@@ -31,7 +33,7 @@ export const steering: Steering = {
 function stopKeys(screen: Screen, attempt: number): readonly Keystroke[] {
   const texts = screen.lines.map(cellText);
   const footer = texts.slice(texts.findLastIndex((text) => text.startsWith('─')) + 1);
-  if (footer.some((text) => SUBAGENT_HINT.test(text))) {
+  if (footer.some((text) => BACKGROUND_HINT.test(text) && !ONLY_COMMANDS.test(text))) {
     return attempt % 2 === 0 ? STOP_SUBAGENTS : ['Escape'];
   }
   // The hint can be missing, but the chord is only safe at the input, not in an editor or a list.
