@@ -22,8 +22,9 @@ function storedSignal<T>(name: string, initial: T): Signal<T> {
 }
 
 const drafts = storedSignal<Readonly<Record<number, Draft | undefined>>>('drafts', {});
-/** The replies sent from this tab whose outcome hasn't been handled yet. */
+/** The replies sent from this tab, and those whose arrival or return it has handled. */
 const sentIds = storedSignal<readonly string[]>('replies', []);
+const handledIds = storedSignal<readonly string[]>('handled-replies', []);
 
 export function getDraft(sessionId: number): Draft | undefined {
   return drafts.value[sessionId];
@@ -46,6 +47,9 @@ export function isTracked(id: string): boolean {
   return sentIds.peek().includes(id);
 }
 
-export function untrackReply(id: string): void {
-  sentIds.value = sentIds.peek().filter((each) => each !== id);
+/** Returns true only the first time, even across reloads. */
+export function markHandled(id: string): boolean {
+  if (handledIds.peek().includes(id)) return false;
+  handledIds.value = [...handledIds.peek().slice(-MAX_SENT_IDS), id];
+  return true;
 }

@@ -15,10 +15,10 @@ import { useLatest } from '../lib/hooks.js';
 import {
   getDraft,
   isTracked,
+  markHandled,
   prependToDraft,
   setDraft,
   trackReply,
-  untrackReply,
 } from './drafts.js';
 
 type Delivery = 'pending' | 'arrived' | 'returned' | 'withdrawn' | 'foreign';
@@ -96,22 +96,13 @@ function choosePolling(session: Session, replies: ReplyState | undefined): Polli
 
 /** Returns a reply's state, and handles its arrival or return exactly once. */
 function useDelivery(sessionId: number, reply: Reply | undefined, onArrival?: () => void) {
-  // Remember the id, so that our own reply doesn't turn foreign once it's untracked.
-  const ownId = useRef<string | undefined>(undefined);
-  if (reply !== undefined && isTracked(reply.id)) ownId.current = reply.id;
-  const delivery =
-    reply && (reply.id === ownId.current ? DELIVERY_BY_STATE[reply.state] : 'foreign');
+  const delivery = reply && (isTracked(reply.id) ? DELIVERY_BY_STATE[reply.state] : 'foreign');
 
   const onArrivalRef = useLatest(onArrival);
   useEffect(() => {
-    if (reply === undefined || !isTracked(reply.id)) return;
-    if (delivery === 'arrived') {
-      untrackReply(reply.id);
-      onArrivalRef.current?.();
-    } else if (delivery === 'returned') {
-      untrackReply(reply.id);
-      prependToDraft(sessionId, reply.text);
-    }
+    if (reply === undefined) return;
+    if (delivery === 'arrived' && markHandled(reply.id)) onArrivalRef.current?.();
+    if (delivery === 'returned' && markHandled(reply.id)) prependToDraft(sessionId, reply.text);
   }, [delivery, reply, sessionId, onArrivalRef]);
   return delivery;
 }

@@ -4,6 +4,7 @@ import { fireEvent, screen } from '@testing-library/dom';
 import { describe, expect, onTestFinished, vi } from 'vitest';
 
 import { now } from '../../src/data/live.js';
+import { isPhone } from '../../src/lib/hooks.js';
 import { ReplyBox } from '../../src/reply/reply-box.js';
 import { listenForKeys } from '../../src/ui/keys.js';
 import { RowActions } from '../../src/views/now/row-actions.js';
@@ -270,8 +271,9 @@ describe('after sending', () => {
     monitor,
   }) => {
     const onArrival = vi.fn();
+    const session = idleSession();
     monitor.respond(WITHDRAW, { text: 'Ship it' });
-    await show(ReplyBox, { session: idleSession(), onArrival });
+    await show(ReplyBox, { session, onArrival });
     const becomes = await sendReply(monitor);
     await becomes('queued');
     await type(LABEL, 'Then rest');
@@ -279,6 +281,9 @@ describe('after sending', () => {
     expect(draft()).toBe('Ship it\n\nThen rest');
 
     await becomes('not-sent');
+    // A reload keeps only what's stored.
+    await show(() => null, {});
+    await show(ReplyBox, { session, onArrival });
     await click('Dismiss');
     expect(draft()).toBe('Ship it\n\nThen rest');
     expect(onArrival).not.toHaveBeenCalled();
@@ -348,6 +353,22 @@ it.for([
     monitor.respond(READ, blockedBy(code));
     await show(RowActions, { session: idleSession() });
     expect(pageText().includes('Reply')).toBe(isOffered);
+  },
+);
+
+it.for([
+  ['failed', 'not-sent', 'Reply not sent'],
+  ['ended', 'not-sent', 'Reply not sent'],
+  ['your-turn', 'unconfirmed', 'Reply not confirmed'],
+  ['your-turn', 'arrived', undefined],
+] as const)(
+  'the row of a session in the state %s, whose queued reply turns %s, says %j',
+  async ([state, outcome, note], { monitor }) => {
+    isPhone.value = true;
+    monitor.respond(READ, { ...READY, latest: buildReply('queued') });
+    await show(RowActions, { session: buildSession({ state }) });
+    await report(monitor, { latest: buildReply(outcome) }, 1000);
+    expect(document.querySelector('.bad')?.textContent).toBe(note);
   },
 );
 

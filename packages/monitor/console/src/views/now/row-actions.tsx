@@ -1,14 +1,13 @@
 // A row's buttons, which appear on hover or focus if the agent supports them.
 import { OWNER } from '@aepkit/access/internal/principal';
-import type { Session } from '@aepkit/model/api';
-import { useState } from 'preact/hooks';
+import type { Reply, ReplyState, Session } from '@aepkit/model/api';
+import { useRef, useState } from 'preact/hooks';
 
-import { agents, minute, now, offlineReason } from '../../data/live.js';
+import { agents, isMidTurn, minute, now, offlineReason } from '../../data/live.js';
 import { useLoad } from '../../data/load.js';
 import { api, isPaired } from '../../data/source.js';
 import { RowHandoffButton } from '../../launch/entry.js';
 import { visible } from '../../lib/format.js';
-import { isPhone } from '../../lib/hooks.js';
 import { sessionHref } from '../../lib/route.js';
 import { classes } from '../../lib/utils.js';
 import { useAction } from '../../ui/action.js';
@@ -22,26 +21,34 @@ const ReplyDialog = lazy(async () => (await import('../../reply/reply-dialog.js'
 const DIALOGS = { Stop: StopDialog, Resume: StopDialog, Reply: ReplyDialog };
 type Action = keyof typeof DIALOGS;
 
-function getAction({ agent, state, inferred, sender, phase }: Session): Action | undefined {
-  // Only the owner's sessions run on the monitor's machine.
-  const agentInfo = sender === OWNER ? agents.value.get(agent) : undefined;
-  if (state === 'working' && agentInfo?.canStop) {
+const FAILED_REPLIES: Partial<Record<Reply['state'], string>> = {
+  'not-sent': 'Reply not sent',
+  unconfirmed: 'Reply not confirmed',
+};
+
+/** Only the owner's sessions run on the monitor's machine. */
+function findAgent({ agent, sender }: Session) {
+  return sender === OWNER ? agents.value.get(agent) : undefined;
+}
+
+function getAction(session: Session, replies: ReplyState | undefined): Action | undefined {
+  const { state, inferred, phase } = session;
+  if (state === 'working' && findAgent(session)?.canStop) {
     return phase?.name === 'paused' ? 'Resume' : 'Stop';
   }
   const isIdle = state === 'your-turn' || state === 'failed' || (state === 'quiet' && !inferred);
-  return isIdle && agentInfo ? 'Reply' : undefined;
+  return isIdle && replies && !replies.obstacle?.isLasting ? 'Reply' : undefined;
 }
 
-/** Asks the monitor before offering Reply. Phones skip the check, since they hide these buttons. */
-function useRowAction(session: Session): Action | undefined {
+/** Polls while a reply is on its way, since no Event says that it has failed. */
+function useReplies(session: Session, openDialog: Action | undefined): ReplyState | undefined {
   const { sessionId, lastAt } = session;
-  const action = getAction(session);
-  const input = action === 'Reply' && isPaired() && !isPhone.value ? { sessionId } : undefined;
-  const revision = `${lastAt} ${minute.value}`;
+  const isPending = useRef(false);
+  const input = findAgent(session) && !isMidTurn(session) && isPaired() ? { sessionId } : undefined;
+  const revision = `${lastAt} ${openDialog} ${(input && isPending.current ? now : minute).value}`;
   const { data } = useLoad('GET /api/sessions/{sessionId}/replies', input, { revision });
-  return action === 'Reply' && (data === undefined || data.obstacle?.isLasting)
-    ? undefined
-    : action;
+  isPending.current = data?.latest?.state === 'queued' || data?.latest?.state === 'sending';
+  return input && data;
 }
 
 function needsReview({ turn, review }: Session): boolean {
@@ -52,16 +59,19 @@ export function RowActions({ session }: { session: Session }) {
   // Stored separately from `action`, so that the dialog stays open if the session's state changes.
   const [openDialog, setOpenDialog] = useState<Action>();
   const { run, alert } = useAction();
-  const action = useRowAction(session);
+  const replies = useReplies(session, openDialog);
   if (!isPaired()) return null;
 
   const { sessionId, name, lastAt } = session;
+  const action = getAction(session, replies);
+  const failure = replies?.latest && FAILED_REPLIES[replies.latest.state];
   const Dialog = openDialog && DIALOGS[openDialog];
   const body = { seenAt: Math.max(now.peek(), lastAt) };
   const dismiss = () => api.call('PUT /api/sessions/{sessionId}/marks', { sessionId, body });
   return (
     <>
       {alert}
+      {failure && <span class="unsent small bad">{failure}</span>}
       <div class={classes('row-actions not-phone', action === 'Resume' && 'always')}>
         {needsReview(session) && (
           <LinkButton
