@@ -83,7 +83,7 @@ function Body({ slot, header, hasContext = false, onVerb, children }: RequestBod
               <AgentRequest stored={request} preview={preview} />
             )}
           </CardContext>
-          {alert}
+          {slot.result === undefined && alert}
         </fieldset>
       </div>
     </OnCard>

@@ -168,6 +168,17 @@ describe('a permission request', () => {
     expect(decisions(monitor)).toEqual([{ option: 'allow' }, { option: 'deny' }]);
   });
 
+  it('the error of an answer that came second gives way to the outcome', async ({ monitor }) => {
+    monitor.refuse(DECIDE, 'the agent is not waiting');
+    await ask({});
+    await click('Allow');
+    const first = { outcome: 'answered', decision: 'deny', decidedVia: 'control' } as const;
+    settledRequests.value = openRequests.value.map((request) => ({ ...request, ...first }));
+    openRequests.value = [];
+    await settle();
+    expect([pageText().includes('Denied elsewhere'), alertText()]).toEqual([true, undefined]);
+  });
+
   it('a click is ignored for a moment after a card has appeared', async ({ monitor }) => {
     openRequests.value = [buildRequest()];
     await show(Requests, {});

@@ -128,8 +128,7 @@ export class LiveSession {
       const verdict = definition.commands?.decide(this.part(definition), received);
       if (verdict !== undefined) return verdict;
     }
-    const detail = "the agent isn't waiting for this answer. Answer in its terminal";
-    return rejectCommand(received, 'invalid', detail);
+    return rejectCommand(received, 'invalid', "the agent isn't waiting for this answer");
   }
 
   /** Takes over from the previous monitor, once. Never rejects. */
