@@ -12,6 +12,18 @@ const header = (status: string): string =>
 
 it.for<[name: string, tool: string, result: unknown, shown: string]>([
   ['a command', 'Bash', { stdout: 'one\ntwo', ...QUIET }, 'one\ntwo'],
+  [
+    'a command with only notes for the model',
+    'Bash',
+    {
+      stdout: '',
+      returnCodeInterpretation: 'No matches found',
+      exitMeaning: 'no_match',
+      staleReadFileStateHint: 'Read a.ts again',
+    },
+    '',
+  ],
+  ['such a name in another tool', 'lookup', { exitMeaning: 'ok' }, 'exitMeaning: ok'],
   ['a silent command', 'Bash', { stdout: '', ...QUIET, noOutputExpected: true }, ''],
   ['a command that edits', 'Bash', { stdout: 'ok', diffs: [{ path: 'a.js' }] }, 'ok'],
   ['a colored output', 'bash', '\u001b[32mpass\u001b[0m\r\n1%\r2%', 'pass\n1%\n2%'],
