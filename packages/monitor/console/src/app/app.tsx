@@ -14,6 +14,7 @@ import { overlay, showOverlay } from '../shell/overlays.js';
 import { Announcements } from '../ui/announce.js';
 import { lazy } from '../ui/lazy.js';
 import { Boundary } from '../ui/states.js';
+import { HoldKeys } from '../ui/type-ahead.js';
 import { Now } from '../views/now/now.js';
 import { type Section, SECTIONS } from './sections.js';
 import { Sidebar } from './sidebar.js';
@@ -21,7 +22,7 @@ import { Sidebar } from './sidebar.js';
 // Only Now is in the initial bundle.
 const VIEWS: Readonly<Record<Section['path'], ComponentType>> = {
   '/': Now,
-  '/sessions': lazy(async () => (await import('../views/sessions/sessions.js')).Sessions),
+  '/sessions': lazy(async () => (await import('../views/sessions/sessions.js')).Sessions, () => (currentUrl.value.hash === '#search' ? <HoldKeys /> : null)),
   '/insights': lazy(async () => (await import('../views/insights/insights.js')).Insights),
   '/inspect': lazy(async () => (await import('../views/events/events.js')).Events),
   '/settings': lazy(async () =>
@@ -33,7 +34,7 @@ const VIEWS: Readonly<Record<Section['path'], ComponentType>> = {
 const SessionPage = lazy(async () => (await import('../views/session/session.js')).SessionPage);
 const Welcome = lazy(async () => (await import('../views/welcome/welcome.js')).Welcome);
 const OVERLAYS = {
-  palette: lazy(async () => (await import('./palette.js')).Palette),
+  palette: lazy(async () => (await import('./palette.js')).Palette, HoldKeys),
   keys: lazy(async () => (await import('./keys-dialog.js')).KeysDialog),
 };
 
