@@ -5,7 +5,7 @@ import { isPhone } from '../../src/lib/hooks.js';
 import { Results } from '../../src/views/sessions/results.js';
 import type { Selection } from '../../src/views/sessions/selection.js';
 import { buildSession } from './support/builders.js';
-import { it, show } from './support/fixtures.js';
+import { click, it, show } from './support/fixtures.js';
 
 const LEAD = 'The ledger is fine, and so is the ';
 
@@ -29,3 +29,18 @@ it.for([
     expect(document.querySelector('mark')?.textContent).toBe('ocelot');
   },
 );
+
+it("a session's other hits are loaded on request", async ({ monitor }) => {
+  const session = buildSession({ branch: null });
+  const all = [...'abcde'].map((event) => ({ event, place: 'output', text: event, matches: [] }));
+  monitor.respond('GET /api/search', ({ sessionId }: { sessionId?: number[] }) => {
+    const hits = sessionId?.[0] === session.sessionId ? all : all.slice(0, 3);
+    return { results: [{ session, titleMatches: [], hits, count: 5 }], total: { hits: 5, sessions: 1 } };
+  });
+  const selection = { has: () => false } as unknown as Selection;
+  await show(Results, { filter: {}, selection, onSummary: () => undefined });
+  await click(/^2 more/);
+  expect(document.querySelectorAll('.hits a')).toHaveLength(5);
+  await click('Show fewer');
+  expect(document.querySelectorAll('.hits a')).toHaveLength(3);
+});

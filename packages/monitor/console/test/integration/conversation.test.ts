@@ -180,17 +180,27 @@ it('the saved HTML file is named after the title, without its secret', async ({
   expect((await saved).suggestedFilename()).toBe('Push-with.html');
 });
 
-it('a hit in the middle of a long output opens on its word', async ({ monitor, open, page }) => {
-  const stdout = `${'log\n'.repeat(1500)}an ocelot\n${'log\n'.repeat(1500)}`;
-  const steps = [...call('Bash', { command: 'make' }, { stdout }), say('Built.\n\n'.repeat(50))];
-  await importSteps(monitor, 'hit', [['run.started', { prompt: 'Build it' }], ...steps]);
-  await open('/sessions?q=OCELOT');
-  await link(page, /an ocelot/).click();
-  await expect.poll(() => page.evaluate('getSelection().toString()')).toBe('ocelot');
-  const top = await page.evaluate<number>(
-    'getSelection().getRangeAt(0).getBoundingClientRect().top / innerHeight',
-  );
-  expect(top).toBeCloseTo(0.5, 0);
+it('a hit opens on its words, in the middle of a long text', async ({ monitor, open, page }) => {
+  const bury = (text: string) => `${'log\n\n'.repeat(200)}${text}\n\n${'log\n\n'.repeat(200)}`;
+  await importSteps(monitor, 'hit', [
+    ['run.started', { prompt: 'Build it' }],
+    ...call('Bash', { command: 'grep -C400 ocelot' }, { stdout: bury('an ocelot, a red\n panda') }),
+    say(bury('```js\nconst total = addTax(12);\n```')),
+  ]);
+  for (const [query, hit, selected] of [
+    ['OCELOT', /an ocelot/, 'ocelot'],
+    ['"red panda"', /red panda/, 'red\n panda'],
+    ['"const total = addTax("', /addTax/, 'const total = addTax('],
+  ] as const) {
+    await open(`/sessions?q=${encodeURIComponent(query)}`);
+    await link(page, hit).click();
+    await page.locator('.hljs-keyword').waitFor();
+    await expect.poll(() => page.evaluate('getSelection().toString()')).toBe(selected);
+    const top = await page.evaluate<number>(
+      'getSelection().getRangeAt(0).getBoundingClientRect().top / innerHeight',
+    );
+    expect(top).toBeCloseTo(0.5, 0.5);
+  }
 });
 
 it('the conversation opens at its end, follows, and keeps its place when other items load', async ({

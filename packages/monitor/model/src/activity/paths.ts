@@ -1,3 +1,5 @@
+import { escapePattern } from './patterns.js';
+
 // Paths as agents report them, on any system. Nothing here looks at the disk.
 
 /** A redacted path can begin with `~`. */
@@ -33,6 +35,6 @@ export function resolvePath(path: string, folder: string | null): string {
 export function shortenPaths(text: string, folder: string | null): string {
   // For the root folder, this would only strip the leading slash.
   if (folder === null || folder.length < 2) return text;
-  const literal = folder.replace(/[\\/]$/, '').replace(/[$()*+.?[\\\]^{|}]/g, '\\$&');
+  const literal = escapePattern(folder.replace(/[\\/]$/, ''));
   return text.replace(new RegExp(`(?<=^|[\\s"'=(])${literal}[\\\\/](?=[^\\s"'])`, 'g'), '');
 }

@@ -1,6 +1,6 @@
 // Search results: each session once, with its best hits.
 import { findToolAction } from '@aepkit/model/activity';
-import type { SearchResult, SessionFilter } from '@aepkit/model/api';
+import type { SearchResult, SessionFilter, SessionSearch } from '@aepkit/model/api';
 import { type Output, PLACE_NAMES, PLACES } from '@aepkit/model/api/client';
 import { formatCount } from '@aepkit/utils';
 import { useEffect } from 'preact/hooks';
@@ -11,7 +11,7 @@ import { usePages } from '../../data/pages.js';
 import { api } from '../../data/source.js';
 import { formatNumber, visible } from '../../lib/format.js';
 import { isPhone } from '../../lib/hooks.js';
-import { readChoice, readQuery, sessionHref, setQuery } from '../../lib/route.js';
+import { readChoice, readNumber, readQuery, sessionHref, setQuery } from '../../lib/route.js';
 import { settingHref } from '../../shell/settings-tabs.js';
 import { Button } from '../../ui/button.js';
 import { Await, Empty, Failure } from '../../ui/states.js';
@@ -67,7 +67,7 @@ export function Results({ filter, selection, onSummary }: ResultsProps) {
                   >
                     <Highlight text={result.session.name} matches={result.titleMatches} />
                   </SessionLine>
-                  <Hits {...result} />
+                  <Hits result={result} search={input} />
                 </li>
               ))}
             </ol>
@@ -91,21 +91,28 @@ function formatTotal({ hits, sessions, hasOlder }: Output<'GET /api/search'>['to
   return `${hasOlder ? 'At least ' : ''}${matches}${formatCount(sessions, 'session')}`;
 }
 
-function Hits({ session: { sessionId }, hits, count, isCapped }: SearchResult) {
+function Hits({ result, search }: { result: SearchResult; search: SessionSearch }) {
+  const { session, count, isCapped } = result;
+  const { sessionId } = session;
+  // This is in the URL, so that the list is still open after a visit to one of its hits.
+  const isOpen = readNumber('hits') === sessionId;
+  const all = useLoad('GET /api/search', isOpen ? { ...search, sessionId: [sessionId] } : undefined);
+  const { hits } = (all.isStale ? undefined : all.data?.results[0]) ?? result;
   if (hits.length === 0) return null;
-  const hiddenCount = count - hits.length;
+  const hiddenCount = count - result.hits.length;
   return (
     <div class="hits">
       {hits.map(({ event, place, tool, text, matches }) => {
         const isEdit =
           (place === 'path' || place === 'output') && findToolAction(tool ?? '') === 'edit';
         const word = matches[0] && text.slice(...matches[0]);
+        const query = { tab: 'conversation', at: event, word, place: isEdit ? undefined : place };
         const from = isPhone.value ? text.slice(0, matches[0]?.[0] ?? 0).search(PHONE_LEAD) : 0;
         const Text = CODE_PLACES.includes(place) ? 'code' : 'bdi';
         return (
           <a
             key={`${event} ${place}`}
-            href={sessionHref(sessionId, { tab: 'conversation', at: event, word })}
+            href={sessionHref(sessionId, query)}
             data-row
           >
             <span class="small dim">{isEdit ? 'Edit' : PLACE_NAMES[place]}</span>{' '}
@@ -116,11 +123,12 @@ function Hits({ session: { sessionId }, hits, count, isCapped }: SearchResult) {
           </a>
         );
       })}
+      {isOpen && <Failure what="more hits" {...all} />}
+      {isOpen && isCapped && <p class="small dim">Only the latest {count} hits are listed.</p>}
       {hiddenCount > 0 && (
-        <p class="small dim">
-          {formatNumber(hiddenCount)}
-          {isCapped && '+'} more in this session
-        </p>
+        <Button variant="ghost" onClick={() => setQuery({ hits: isOpen ? null : sessionId })}>
+          {isOpen ? 'Show fewer' : `${hiddenCount}${isCapped ? '+' : ''} more in this session`}
+        </Button>
       )}
     </div>
   );

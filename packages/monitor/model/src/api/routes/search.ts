@@ -34,7 +34,8 @@ const SEARCH_RESULT = Type.Object({
   isCapped: Type.Boolean(),
 });
 /**
- * A matching session, with its three best hits in conversation order.
+ * A matching session, with its hits in conversation order: the three best, or all of them if it's
+ * the only one in `sessionId`.
  *
  * - `matches` and `titleMatches` give each word's start and end, in UTF-16 code units.
  * - To open the conversation at a hit, pass its `event` as `at`.
@@ -54,7 +55,7 @@ const SESSION_SEARCH = {
   changed: CHANGED,
   place: list('where to search', Type.Enum([...PLACES])),
   tool: string('name of a tool'),
-  sessionId: list('only these sessions', SESSION_ID),
+  sessionId: list('only these sessions; a single one comes with up to 100 hits', SESSION_ID),
 };
 /** Search parameters. `since` and `until` apply to both the sessions and their hits. */
 export type SessionSearch = ParameterValues<typeof SESSION_SEARCH>;

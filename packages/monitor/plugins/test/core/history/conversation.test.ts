@@ -206,6 +206,28 @@ it('steps after the eighth fold, except for tests, failures and commits', async 
   expect(markdown?.match(/^- `ls`$/gm)).toHaveLength(22);
 });
 
+it("a fold never hides a turn's first edit", async () => {
+  const { sessionId, add } = await startSession('late-edit');
+  const look = (count: number) => Array.from({ length: count }, () => runs('ls')).flat();
+  const edit = use('Edit', { file_path: '/shop/a', old_string: 'x', new_string: 'y' });
+  await add(...look(10), ...edit, ...look(1), ...edit);
+  const { items } = await api.call(CONVERSATION, { sessionId });
+  const shown = items.flatMap((item) => (item.fold ? (describeFold(item) ?? []) : item.kind));
+  expect(shown.slice(9)).toEqual(['2 more steps', 'edits', '2 more steps']);
+});
+
+it('a search lists three hits of a session, or all if it names only that one', async () => {
+  const { sessionId, add } = await startSession('many-hits');
+  const texts = [1, 2, 3, 4, 5].map((number) => `wombat ${number}`);
+  await add(...texts.flatMap((text) => runs('ls', text)));
+  const find = async (query = {}) => {
+    const { results } = await api.call('GET /api/search', { text: 'wombat', ...query });
+    return results[0]?.hits.map(({ text }) => text);
+  };
+  expect(await find()).toEqual(texts.slice(0, 3));
+  expect(await find({ sessionId: [sessionId] })).toEqual(texts);
+});
+
 it("an export has every call in full, including a subagent's", async () => {
   const { sessionId, add } = await startSession('whole');
   const script = `cat <<EOF\n  a  \`b\`\n${'x'.repeat(2000)}\nEOF`;

@@ -151,7 +151,7 @@ function useScrollTarget(): ScrollTarget {
 }
 
 function seek({ turn, call }: ScrollTarget): void {
-  setQuery({ turn, call, at: null, word: null });
+  setQuery({ turn, call, at: null, word: null, place: null });
 }
 
 function isEnd({ turn, call, at }: ScrollTarget): boolean {

@@ -219,6 +219,8 @@ export function toEnd(row: TurnRow): Entry {
 
 /** Folds long runs of steps, except for those that a reader must not miss. */
 function foldSteps(entries: readonly Entry[]): void {
+  // A turn that changed files must never look as if it had only read them.
+  const firstEdits = entries.find(({ kind }) => kind === 'edits');
   let steps = 0;
   let foldable: Entry[] = [];
   const flushFold = (): void => {
@@ -231,7 +233,7 @@ function foldSteps(entries: readonly Entry[]): void {
   };
   for (const entry of entries) {
     steps = isStep(entry) ? steps + 1 : 0;
-    if (steps > MAX_OPEN_STEPS && !isNotable(entry)) foldable.push(entry);
+    if (steps > MAX_OPEN_STEPS && entry !== firstEdits && !isNotable(entry)) foldable.push(entry);
     else flushFold();
   }
   flushFold();

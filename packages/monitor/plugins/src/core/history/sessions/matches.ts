@@ -101,12 +101,10 @@ export function scoreMatches(matches: Matches, { sessionId }: Entry): number {
   return score;
 }
 
-/** Picks distinct hits from as many different places as possible, in chronological order. */
+/** Picks distinct hits from as many different places as possible. */
 export function pickHits(matches: readonly Match[]): Match[] {
   const distinct = [...new Map(matches.map((hit) => [hit.text, hit])).values()];
   const hits = distinct.toSorted((a, b) => WEIGHTS[b.place] - WEIGHTS[a.place] || a.time - b.time);
   const bestPerPlace = hits.filter((hit) => hit === hits.find(({ place }) => place === hit.place));
-  return [...new Set([...bestPerPlace, ...hits])]
-    .slice(0, SHOWN_HITS)
-    .sort((a, b) => a.time - b.time);
+  return [...new Set([...bestPerPlace, ...hits])].slice(0, SHOWN_HITS);
 }

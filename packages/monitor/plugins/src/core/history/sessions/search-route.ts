@@ -87,7 +87,7 @@ export function searchRoute(api: AddRoute, history: CatalogReader): void {
         : window.end && [window.end];
     return {
       now: Date.now(),
-      results: rows.map((session) => viewResult(session, matches, words)),
+      results: rows.map((session) => viewResult(session, matches, words, input)),
       total: { sessions: results.length, hits, hasOlder: window.end !== undefined },
       next: nextKeys && formatCursor(sort, nextKeys),
     };
@@ -135,9 +135,11 @@ function viewResult(
   session: Session,
   matches: Matches,
   words: SearchWords | undefined,
+  { sessionId }: SessionSearch,
 ): SearchResult {
   const sessionMatches = matches.get(session.sessionId) ?? [];
-  const hits = pickHits(sessionMatches).map((hit) => {
+  const shown = sessionId?.length === 1 ? sessionMatches.toReversed() : pickHits(sessionMatches);
+  const hits = shown.sort((a, b) => a.time - b.time).map((hit) => {
     const text = shortenPaths(hit.text, session.folder);
     return { ...hit, text, matches: words?.locate(text) ?? [] };
   });
