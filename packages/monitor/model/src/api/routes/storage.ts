@@ -11,7 +11,7 @@ export type Deleted = Data<typeof DELETED>;
 
 export const STORAGE_ROUTES = routeTable(
   defineRoute('GET /api/storage', {
-    summary: 'size of the history',
+    summary: 'size of the history, as `keep-mb` counts it',
     scope: 'owner',
     response: Type.Object({ bytes: NUMBER, sessions: NUMBER, events: NUMBER }),
   }),

@@ -137,8 +137,8 @@ export const retentionPlugin = definePlugin({
       },
     });
     api(ROUTES['GET /api/storage'], async () => {
-      const { databaseBytes, walBytes, sessions, events } = await history.stats();
-      return { bytes: databaseBytes + walBytes, sessions, events };
+      const { usedBytes, sessions, events } = await history.stats();
+      return { bytes: usedBytes, sessions, events };
     });
     api(ROUTES['POST /api/prune'], async ({ trustClock, keepDays = days, keepMb = megabytes }) => {
       if (keepDays !== days || keepMb !== megabytes) {

@@ -43,6 +43,17 @@ it('a new limit needs no restart, and deletes nothing before it is applied', asy
   expect((await monitor.call('POST /api/prune')).body).toMatchObject({ sessions: 1 });
 });
 
+it('the size of the history falls with a deletion', async () => {
+  await using monitor = await startRetention({ 'keep-days': 1 });
+  const read = async () => (await monitor.call<{ bytes: number }>('GET /api/storage')).body.bytes;
+  const empty = await read();
+  const data = { count: Array.from({ length: 10_000 }, (_, index) => index) };
+  await postLongAgo(monitor.url, [buildWire({ capture: 'full', data })]);
+  const full = await read();
+  await monitor.call('POST /api/prune');
+  expect(await read()).toBeLessThan((empty + full) / 2);
+});
+
 it('deletes nothing if the limits that the caller expects are no longer the settings', async () => {
   await using monitor = await startRetention({});
   await postLongAgo(monitor.url, [buildWire()]);
