@@ -1,4 +1,5 @@
 export { resolveTarget } from './address.js';
+export { explainNetworkError } from './diagnosis.js';
 export { closedError, rejectionError } from './errors.js';
 export { httpTarget } from './http/http-target.js';
 export { splitBatches } from './resume/batch-uploader.js';

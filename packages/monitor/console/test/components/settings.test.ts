@@ -153,6 +153,18 @@ describe('switches and fields', () => {
   );
 
   it.for([
+    ['$5', 'US dollars', '5'],
+    ['5 $', 'US dollars', '5'],
+    ['$5', 'times', '$5'],
+  ] as const)('"%s" in a field for %s is saved as %j', async ([input, unit, sent], { monitor }) => {
+    const saved = withSettings(monitor, { volume: buildSetting(1, { plugin: 'bell', unit }) });
+    await showTab('general');
+    await type(/volume/, input);
+    await leaveField();
+    expect(saved).toEqual([{ volume: sent }]);
+  });
+
+  it.for([
     ['flag', true],
     ['environment', true],
     ['file', false],
@@ -366,6 +378,31 @@ describe('notifications', () => {
       expect(pageText()).toContain(text);
     },
   );
+
+  it('two quick switches both apply, although the first save is slow', async ({ monitor }) => {
+    withSettings(monitor, { 'notify-on': buildSetting(['your-turn', 'failed', 'limit']) });
+    const slow = Promise.withResolvers<void>();
+    monitor.respond(SAVE, async ({ body }: { body: { 'notify-on': string[] } }) => {
+      await slow.promise;
+      return { settings: { 'notify-on': buildSetting(body['notify-on']) } };
+    });
+    await showTab('notifications');
+    await click(checkbox(/^Your turn/));
+    await click(checkbox(/^Failed/));
+    slow.resolve();
+    await settle();
+    expect(settingStates.value['notify-on']?.value).toEqual(['limit']);
+  });
+
+  it('a failed test replaces the success of an earlier one', async ({ monitor }) => {
+    withSettings(monitor, { ...NOTIFY, 'notify-ntfy': buildSetting('set', { origin: 'file' }) });
+    await showTab('notifications');
+    for (const error of [null, 'no answer']) {
+      monitor.respond('POST /api/notifications/test', { results: [{ error }] });
+      await click('Send a test to ntfy');
+      expect(pageText().includes('Test sent')).toBe(error === null);
+    }
+  });
 
   it('the reasons and the delay are saved one change at a time', async ({ monitor }) => {
     const saved = withSettings(monitor, {

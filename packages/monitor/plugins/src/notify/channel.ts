@@ -1,7 +1,7 @@
 // The interface, the errors and the HTTP request that all channels share.
+import { explainNetworkError } from '@aepkit/client/internal';
 import { CodedError } from '@aepkit/utils';
-import { errorCode } from '@aepkit/utils/files';
-import { describeBadPort, isWebPage, responseText } from '@aepkit/utils/http';
+import { isWebPage, responseText } from '@aepkit/utils/http';
 
 import type { Message } from './message.js';
 
@@ -68,12 +68,9 @@ export async function post(
   } as const;
   const response = await fetch(url, init).catch((error: unknown) => {
     const cause = timeout.aborted
-      ? `no response within ${TIMEOUT_MS / 1000}s`
-      : (errorCode((error as Error).cause) ?? describeBadPort(error) ?? 'no connection');
-    throw new SendError(
-      'unavailable',
-      `cannot reach ${host}: ${cause}. Check the address and your network`,
-    );
+      ? `no response within ${TIMEOUT_MS / 1000}s. Check the address and your network`
+      : explainNetworkError(error);
+    throw new SendError('unavailable', `cannot reach ${host}: ${cause}`);
   });
   const isPage = response.ok && (await isWebPage(response));
   const reason = response.ok ? undefined : await readReason(response);

@@ -54,7 +54,7 @@ function createNtfyChannel(topicUrl: string, headers: Record<string, string>): C
         click: url,
         actions: buttons.map((each) => ({ action: 'http', method: 'POST', ...each, clear: true })),
       });
-      return post(server, { headers, body, signal }, 'Check notify-ntfy and notify-ntfy-token');
+      return post(server, { headers, body, signal }, 'Check the topic URL and the token');
     },
   };
 }

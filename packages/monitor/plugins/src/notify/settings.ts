@@ -94,7 +94,7 @@ export type NotifyValues = PluginValues<typeof settings>;
 type SettingName = keyof typeof settings;
 type ChatSetting = 'notify-slack' | 'notify-discord' | 'notify-telegram-token';
 
-const QUIET_HOURS = /^(?:[01]\d|2[0-3]):[0-5]\d-(?:[01]\d|2[0-3]):[0-5]\d$/;
+const QUIET_HOURS = /^([01]?\d|2[0-3]):([0-5]\d) *[-–] *([01]?\d|2[0-3]):([0-5]\d)$/;
 /** ntfy allows 64 characters per topic, and the buttons' topic needs 8 of them for `-answers`. */
 const TOPIC_URL = /^https?:\/\/[^?#]+\/([\w-]{1,56})$/;
 const MIN_SECRET_CHARS = 16;
@@ -230,7 +230,9 @@ export function readSigningKey({ 'notify-webhook-secret': secret = '' }: NotifyV
 
 /** Returns whether a time falls within quiet hours such as `22:00-07:00`, in the local zone. */
 export function isQuietTime(hours: string | undefined, time: Date): boolean {
-  const [from = '', until = ''] = hours?.split('-') ?? [];
-  const clock = time.toTimeString().slice(0, 5);
+  const [, ...parts] = QUIET_HOURS.exec(hours ?? '') ?? [];
+  const toMinutes = (index: number) => Number(parts[index] ?? 0) * 60 + Number(parts[index + 1] ?? 0);
+  const [from, until] = [toMinutes(0), toMinutes(2)];
+  const clock = time.getHours() * 60 + time.getMinutes();
   return from <= until ? clock >= from && clock < until : clock >= from || clock < until;
 }

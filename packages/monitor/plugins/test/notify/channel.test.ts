@@ -23,3 +23,12 @@ it('a login page is not a delivery, and is worth another attempt', async () => {
 it('the "ok" of Slack is a delivery, although it is labelled as HTML', async () => {
   await expect(postTo('ok')).resolves.toBeUndefined();
 });
+
+it('a failed connection is explained without the code of the system', async () => {
+  const cause = { code: 'UND_ERR_SOCKET' };
+  vi.stubGlobal('fetch', () => Promise.reject(new TypeError('fetch failed', { cause })));
+  const { signal } = new AbortController();
+  await expect(post('https://hooks.example/secret', { body: '{}', signal }, '')).rejects.toThrow(
+    /^cannot reach hooks.example: the server hung up[^_]*$/,
+  );
+});

@@ -17,9 +17,11 @@ it('quiet hours include their start but not their end, also across midnight', ()
   const quiet = (hours: string | undefined): number[] =>
     [0, 6, 7, 12, 22].filter((hour) => isQuietTime(hours, new Date(2026, 0, 1, hour)));
   expect(['22:00-07:00', '07:00-22:00', undefined].map(quiet)).toEqual([[0, 6, 22], [7, 12], []]);
+  expect(['9:00-17:00', '22:00 - 7:00'].map(quiet)).toEqual([[12], [0, 6, 22]]);
 });
 
 it.each<[string, Partial<NotifyValues>]>([
+  ['notify-quiet must be a time range', { 'notify-quiet': '24:00-7:00' }],
   ['notify-on can list only', { 'notify-on': ['done'] }],
   ['notify-ntfy must be the URL of a topic', { 'notify-ntfy': 'https://ntfy' }],
   [

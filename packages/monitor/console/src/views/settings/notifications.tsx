@@ -1,6 +1,6 @@
 // Where notifications go, and when.
 import { CodedError } from '@aepkit/utils';
-import { useState } from 'preact/hooks';
+import { useRef, useState } from 'preact/hooks';
 
 import { offlineReason } from '../../data/live.js';
 import { loadNotices, notices } from '../../data/notices.js';
@@ -151,12 +151,19 @@ export function BrowserNotifications() {
   );
 }
 
+const readReasons = () => findSetting('notify-on')?.value as readonly string[] | undefined;
+
 export function Notifications() {
-  const reasons = findSetting('notify-on')?.value as readonly string[] | undefined;
+  const lastSave = useRef(Promise.resolve());
+  const reasons = readReasons();
   if (reasons === undefined) return null;
+  // These switches share one list, so each save has to build on the previous one.
   const toggle = (reason: string, isOn: boolean): Promise<void> => {
-    const others = reasons.filter((each) => each !== reason);
-    return saveSettings({ 'notify-on': isOn ? [...others, reason] : others });
+    const save = (): Promise<void> => {
+      const others = readReasons()?.filter((each) => each !== reason) ?? [];
+      return saveSettings({ 'notify-on': isOn ? [...others, reason] : others });
+    };
+    return (lastSave.current = lastSave.current.then(save, save));
   };
   return (
     <>

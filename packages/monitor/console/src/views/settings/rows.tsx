@@ -91,7 +91,7 @@ export function useSaving() {
       </Dialog>,
     );
   };
-  return { save, confirm, dialog, isBusy, alert, message };
+  return { save, confirm, dialog, isBusy, alert, message: isBusy || alert ? undefined : message };
 }
 
 export function Row(
@@ -269,7 +269,7 @@ function formatValue({ value }: SettingState): string {
 
 /** Only drops a number's unit. The monitor parses the text, by the same rule as a flag's. */
 function toText(draft: string, { unit = '' }: SettingState): string | null {
-  const text = draft.trim();
+  const text = (unit.endsWith('dollars') ? draft.replace(/^\s*\$|\$\s*$/, '') : draft).trim();
   const [, digits = '', suffix = ''] = /^(\d+)\s*([a-z]{2,})$/.exec(text.toLowerCase()) ?? [];
   if (suffix !== '' && [suffix, `${suffix}s`].includes(unit.toLowerCase())) return digits;
   return text === '' ? null : text;

@@ -74,7 +74,7 @@ export async function loadPlan(): Promise<Plan> {
     transcriptCount > 0 && {
       id: 'import',
       label: 'Import history',
-      text: `${formatCount(transcriptCount, 'past session')}, and new ones as they appear.`,
+      text: `${formatCount(transcriptCount, 'transcript')} of past sessions, and new ones as they appear.`,
       settings: { 'keep-importing': true },
       run: () => api.call('POST /api/import', { body: {} }),
     },

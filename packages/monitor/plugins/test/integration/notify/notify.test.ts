@@ -574,7 +574,7 @@ it('a test needs the owner, follows no redirect, and reports each failure withou
     results: [
       {
         channel: 'ntfy',
-        error: `${new URL(server.url).host} responded with 307. Check notify-ntfy and notify-ntfy-token`,
+        error: `${new URL(server.url).host} responded with 307. Check the topic URL and the token`,
       },
       {
         channel: 'command',
