@@ -22,7 +22,10 @@ import { Sidebar } from './sidebar.js';
 // Only Now is in the initial bundle.
 const VIEWS: Readonly<Record<Section['path'], ComponentType>> = {
   '/': Now,
-  '/sessions': lazy(async () => (await import('../views/sessions/sessions.js')).Sessions, () => (currentUrl.value.hash === '#search' ? <HoldKeys /> : null)),
+  '/sessions': lazy(
+    async () => (await import('../views/sessions/sessions.js')).Sessions,
+    () => (currentUrl.value.hash === '#search' ? <HoldKeys /> : null),
+  ),
   '/insights': lazy(async () => (await import('../views/insights/insights.js')).Insights),
   '/inspect': lazy(async () => (await import('../views/events/events.js')).Events),
   '/settings': lazy(async () =>

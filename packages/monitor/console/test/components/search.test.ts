@@ -35,7 +35,10 @@ it("a session's other hits are loaded on request", async ({ monitor }) => {
   const all = [...'abcde'].map((event) => ({ event, place: 'output', text: event, matches: [] }));
   monitor.respond('GET /api/search', ({ sessionId }: { sessionId?: number[] }) => {
     const hits = sessionId?.[0] === session.sessionId ? all : all.slice(0, 3);
-    return { results: [{ session, titleMatches: [], hits, count: 5 }], total: { hits: 5, sessions: 1 } };
+    return {
+      results: [{ session, titleMatches: [], hits, count: 5 }],
+      total: { hits: 5, sessions: 1 },
+    };
   });
   const selection = { has: () => false } as unknown as Selection;
   await show(Results, { filter: {}, selection, onSummary: () => undefined });

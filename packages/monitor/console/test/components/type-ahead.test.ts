@@ -8,7 +8,8 @@ import { HoldKeys, useTypeAhead } from '../../src/ui/type-ahead.js';
 import { it, pageText, settle, show } from './support/fixtures.js';
 
 const Field = () => JSON.stringify(useTypeAhead());
-const isHeld = (key: string, ctrlKey = false) => !fireEvent.keyDown(document.body, { key, ctrlKey });
+const isHeld = (key: string, ctrlKey = false) =>
+  !fireEvent.keyDown(document.body, { key, ctrlKey });
 
 it('a field gets the keys that were typed while it loaded, and only once', async () => {
   const code = Promise.withResolvers<ComponentType>();
@@ -25,6 +26,9 @@ it('a field gets the keys that were typed while it loaded, and only once', async
 });
 
 it('no key is held once loading has failed', async () => {
-  await show(lazy(() => Promise.reject(new Error('offline')), HoldKeys), {});
+  await show(
+    lazy(() => Promise.reject(new Error('offline')), HoldKeys),
+    {},
+  );
   expect(isHeld('a')).toBe(false);
 });

@@ -231,7 +231,8 @@ export function readSigningKey({ 'notify-webhook-secret': secret = '' }: NotifyV
 /** Returns whether a time falls within quiet hours such as `22:00-07:00`, in the local zone. */
 export function isQuietTime(hours: string | undefined, time: Date): boolean {
   const [, ...parts] = QUIET_HOURS.exec(hours ?? '') ?? [];
-  const toMinutes = (index: number) => Number(parts[index] ?? 0) * 60 + Number(parts[index + 1] ?? 0);
+  const toMinutes = (index: number) =>
+    Number(parts[index] ?? 0) * 60 + Number(parts[index + 1] ?? 0);
   const [from, until] = [toMinutes(0), toMinutes(2)];
   const clock = time.getHours() * 60 + time.getMinutes();
   return from <= until ? clock >= from && clock < until : clock >= from || clock < until;

@@ -1,7 +1,7 @@
 // A row's buttons, which appear on hover or focus if the agent supports them.
 import { OWNER } from '@aepkit/access/internal/principal';
 import type { Reply, ReplyState, Session } from '@aepkit/model/api';
-import { useRef, useState } from 'preact/hooks';
+import { useEffect, useState } from 'preact/hooks';
 
 import { agents, isMidTurn, minute, now, offlineReason } from '../../data/live.js';
 import { useLoad } from '../../data/load.js';
@@ -43,11 +43,11 @@ function getAction(session: Session, replies: ReplyState | undefined): Action | 
 /** Polls while a reply is on its way, since no Event says that it has failed. */
 function useReplies(session: Session, openDialog: Action | undefined): ReplyState | undefined {
   const { sessionId, lastAt } = session;
-  const isPending = useRef(false);
   const input = findAgent(session) && !isMidTurn(session) && isPaired() ? { sessionId } : undefined;
-  const revision = `${lastAt} ${openDialog} ${(input && isPending.current ? now : minute).value}`;
-  const { data } = useLoad('GET /api/sessions/{sessionId}/replies', input, { revision });
-  isPending.current = data?.latest?.state === 'queued' || data?.latest?.state === 'sending';
+  const revision = `${lastAt} ${openDialog} ${minute.value}`;
+  const { data, reload } = useLoad('GET /api/sessions/{sessionId}/replies', input, { revision });
+  const tick = input && ['queued', 'sending'].includes(data?.latest?.state ?? '') && now.value;
+  useEffect(() => void (tick && reload()), [tick, reload]);
   return input && data;
 }
 

@@ -96,7 +96,10 @@ function Hits({ result, search }: { result: SearchResult; search: SessionSearch 
   const { sessionId } = session;
   // This is in the URL, so that the list is still open after a visit to one of its hits.
   const isOpen = readNumber('hits') === sessionId;
-  const all = useLoad('GET /api/search', isOpen ? { ...search, sessionId: [sessionId] } : undefined);
+  const all = useLoad(
+    'GET /api/search',
+    isOpen ? { ...search, sessionId: [sessionId] } : undefined,
+  );
   const { hits } = (all.isStale ? undefined : all.data?.results[0]) ?? result;
   if (hits.length === 0) return null;
   const hiddenCount = count - result.hits.length;
@@ -110,11 +113,7 @@ function Hits({ result, search }: { result: SearchResult; search: SessionSearch 
         const from = isPhone.value ? text.slice(0, matches[0]?.[0] ?? 0).search(PHONE_LEAD) : 0;
         const Text = CODE_PLACES.includes(place) ? 'code' : 'bdi';
         return (
-          <a
-            key={`${event} ${place}`}
-            href={sessionHref(sessionId, query)}
-            data-row
-          >
+          <a key={`${event} ${place}`} href={sessionHref(sessionId, query)} data-row>
             <span class="small dim">{isEdit ? 'Edit' : PLACE_NAMES[place]}</span>{' '}
             <Text class="cut">
               {from > 0 && '…'}

@@ -207,7 +207,7 @@ it('steps after the eighth fold, except for tests, failures and commits', async 
 });
 
 it("a fold never hides a turn's first edit", async () => {
-  const { sessionId, add } = await startSession('late-edit');
+  const { sessionId, add } = await startSession('folded-edit');
   const look = (count: number) => Array.from({ length: count }, () => runs('ls')).flat();
   const edit = use('Edit', { file_path: '/shop/a', old_string: 'x', new_string: 'y' });
   await add(...look(10), ...edit, ...look(1), ...edit);

@@ -139,10 +139,12 @@ function viewResult(
 ): SearchResult {
   const sessionMatches = matches.get(session.sessionId) ?? [];
   const shown = sessionId?.length === 1 ? sessionMatches.toReversed() : pickHits(sessionMatches);
-  const hits = shown.sort((a, b) => a.time - b.time).map((hit) => {
-    const text = shortenPaths(hit.text, session.folder);
-    return { ...hit, text, matches: words?.locate(text) ?? [] };
-  });
+  const hits = shown
+    .sort((a, b) => a.time - b.time)
+    .map((hit) => {
+      const text = shortenPaths(hit.text, session.folder);
+      return { ...hit, text, matches: words?.locate(text) ?? [] };
+    });
   const titleMatches = words?.matches(session.name) === true ? words.locate(session.name) : [];
   return {
     session,
