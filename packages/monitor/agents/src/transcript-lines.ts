@@ -116,6 +116,8 @@ interface ScanState {
   readonly blocks: number[];
 }
 
+const startScan = (): ScanState => ({ limit: Infinity, escapeBytesLeft: 0, blocks: [] });
+
 /**
  * Accumulates a JSON line that spans chunks. The buffer is reused, since a large file would
  * otherwise create garbage faster than it's collected.
@@ -164,7 +166,7 @@ export class PartialLine {
    * Bytes that overflow `target` are dropped, but still counted in `bytes`.
    */
   #copyTruncated(source: Buffer, target: Buffer, start: number): void {
-    let { limit = Infinity, escapeBytesLeft = 0, blocks = [] } = this.#scan ?? {};
+    let { limit, escapeBytesLeft, blocks } = this.#scan ?? startScan();
     let end = start;
     for (let offset = 0, { length } = source; offset < length; offset += 1) {
       const byte = source[offset] ?? 0;

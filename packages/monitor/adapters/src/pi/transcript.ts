@@ -65,9 +65,9 @@ function reportShell(calls: SessionCalls, message: unknown): void {
   const isTurn = !calls.isWorking || calls.hasFailed;
   if (isTurn) calls.startTurn(id, `! ${command}`);
   calls.startCall(id, 'bash', { command });
-  if (code === 0) calls.endCall(id, 'completed', output);
-  else
-    calls.endCall(id, 'failed', typeof code === 'number' ? `Exit code ${code}\n${output}` : output);
+  const hasFailed = typeof code === 'number' && code !== 0;
+  const text = hasFailed ? `Exit code ${code}\n${output}` : output;
+  calls.endCall(id, code === 0 ? 'completed' : 'failed', text);
   if (!isTurn) return;
   if (own(message, 'cancelled') !== true) calls.answered();
   calls.endTurn();

@@ -107,9 +107,8 @@ export function denyCall(step: Step, number: number | null, reason: string | und
   if (call.outcome !== 'denied') call.endedAt = step.time;
   call.outcome = 'denied';
   // No other row points to the reason's Event, so this one keeps far more than usual.
-  if (reason)
-    call.error ??=
-      reason.length > MAX_REASON_CHARS ? `${cutText(reason, MAX_REASON_CHARS)}…` : reason;
+  const isLong = reason !== undefined && reason.length > MAX_REASON_CHARS;
+  if (reason) call.error ??= isLong ? `${cutText(reason, MAX_REASON_CHARS)}…` : reason;
   step.changed({ kind: 'call', row: call });
 }
 

@@ -1,5 +1,6 @@
 // Converts the formats that agents use for changes into hunks.
 import { diffArrays } from 'diff';
+
 import { TRUNCATION_MARKER } from './truncation.js';
 
 /** Consecutive lines of a unified diff. */

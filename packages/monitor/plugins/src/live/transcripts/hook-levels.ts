@@ -29,7 +29,8 @@ export class HookLevels {
 
   add(event: AepEvent): void {
     const { type, run } = event;
-    const [level, time] = [captureOf(event), timeMs(event.time)];
+    const level = captureOf(event);
+    const time = timeMs(event.time);
     if (type === 'session.started') this.#start = { run: level, time };
     const category = WITNESSES.get(type);
     if (category === undefined || run === undefined) return;

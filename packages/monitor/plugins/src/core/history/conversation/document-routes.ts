@@ -111,7 +111,7 @@ async function readParts(
 
 /** Returns what an entry's subagent said, each text with the call that followed it. */
 async function readSubagentMessages(session: OpenSession, entry: Entry | undefined) {
-  const { calls = [], messages = [] } = (entry && 'work' in entry && entry.work) || {};
+  const { calls = [], messages = [] } = (entry && 'work' in entry ? entry.work : undefined) ?? {};
   const texts = [];
   for (const { event, time } of messages) {
     const text = findMessageText(await session.readData(event)) ?? null;

@@ -155,8 +155,8 @@ class ItemReader {
     if (kind === 'prompt') return { kind, ...text, startsTurn: false };
     if (kind === 'plan') return { kind, ...text, call: null, request: null };
     // The call that started this subagent is unknown, so show its text as a notice.
-    if (kind === 'report' || (kind === 'text' && subagent !== null))
-      return { kind: 'notice', ...text, startsTurn: false };
+    const isBySubagent = kind === 'report' || (kind === 'text' && subagent !== null);
+    if (isBySubagent) return { kind: 'notice', ...text, startsTurn: false };
     return { kind: kind === 'thinking' ? kind : 'text', ...text };
   }
 

@@ -50,11 +50,7 @@ export function linkSubagents({ calls, messages }: SessionRows): Subagents {
     if (call.callId !== null) byId.set(call.callId, work);
   }
 
-  for (const message of messages.values()) {
-    const work = byId.get(message.subagent ?? '');
-    if (work !== undefined && message.kind === 'report') work.report = message;
-    if (message.kind === 'text') work?.messages.push(message);
-  }
+  addMessages(byId, messages.values());
   return { byCall, byId };
 }
 
@@ -65,6 +61,14 @@ function mapSubagentIds(messages: Iterable<MessageRow>): ReadonlyMap<number | nu
     if (kind === 'delegation' && subagent !== null) idsByCall.set(call, subagent);
   }
   return idsByCall;
+}
+
+function addMessages(byId: Subagents['byId'], messages: Iterable<MessageRow>): void {
+  for (const message of messages) {
+    const work = byId.get(message.subagent ?? '');
+    if (work !== undefined && message.kind === 'report') work.report = message;
+    if (message.kind === 'text') work?.messages.push(message);
+  }
 }
 
 function startsSubagent({ tool, outcome }: CallRow): boolean {
