@@ -1,7 +1,9 @@
-import { readdir, writeFile } from 'node:fs/promises';
+import { once } from 'node:events';
+import { readdir, rm, writeFile } from 'node:fs/promises';
+import { createServer } from 'node:http';
 import { join } from 'node:path';
 
-import { findLocalKey } from '@aepkit/access/internal/local-key';
+import { findLocalKey, writeLocalKey } from '@aepkit/access/internal/local-key';
 import { connect } from '@aepkit/client';
 import { connect as connectHttp } from '@aepkit/client/http';
 import { stateFolder } from '@aepkit/config/internal/folders';
@@ -9,7 +11,7 @@ import { buildWire, tempDir, watchLogger } from '@aepkit/testkit';
 import { expect, it, onTestFinished, vi } from 'vitest';
 
 import { type RelaySettings, startRelay } from '../src/index.js';
-import { post } from './support.js';
+import { post, stream } from './support.js';
 
 const REFUSAL = /--local-read .* a first token also closes anonymous sending/;
 
@@ -48,9 +50,69 @@ it('a scraper without a key is refused, and the log says why', async () => {
   expect((await (await start({ 'local-read': 'metadata' })).get('/metrics')).status).toBe(200);
 });
 
-it('a link without a token logs the refusal', async () => {
-  const { until } = await start({ upstream: [(await start()).url] });
+it('a link that may not use the local key logs the refusal', async () => {
+  const { until } = await start({ upstream: [(await start()).url], 'upstream-as-owner': false });
   expect((await until(/cannot read from this upstream/)).reason).toMatch(REFUSAL);
+});
+
+it.each([
+  ['127.0.0.1', {}],
+  ['localhost', { 'local-read': 'metadata' }],
+] as const)(
+  'a link reads all of your relay at %s with %j, also after a restart',
+  async (host, settings) => {
+    const first = await start(settings);
+    const upstream = [first.url.replace('127.0.0.1', host)];
+    const { url, until, messages } = await start({ upstream, 'local-read': 'full' });
+    const lines = await stream(url, { from: 'all', capture: 'full' });
+    const send = async (prompt: string) => {
+      const event = {
+        session: prompt,
+        type: 'run.started',
+        run: 'r',
+        capture: 'full',
+        data: { prompt },
+      } as const;
+      await post(first.url, [buildWire(event)]);
+      const received = await lines.until((all) =>
+        all.some((line) => line.includes(`"session":"${prompt}"`)),
+      );
+      expect(received.at(-1)).toContain(`"prompt":"${prompt}"`);
+    };
+    await send('before');
+    await first.close();
+    await until(/^lost the connection/);
+    await start({ ...settings, port: Number(new URL(first.url).port) });
+    await send('after');
+    await lines.close();
+    expect(JSON.stringify(messages)).not.toContain('cannot read from');
+  },
+);
+
+it("a link doesn't send the local key to a program that has taken over the port", async () => {
+  const first = await start();
+  const port = Number(new URL(first.url).port);
+  const key = {
+    url: first.url,
+    token: await findKey(first.url),
+    pid: process.pid,
+    tokenFile: null,
+  };
+  const { until } = await start({ upstream: [first.url] });
+  await until(/^reading from upstream/);
+  await first.close();
+  // As after a crash.
+  const keyFile = writeLocalKey(stateFolder(), key);
+  onTestFinished(() => rm(keyFile));
+  const requests: string[] = [];
+  await using other = createServer(({ url, rawHeaders }, response) => {
+    requests.push(`${url} ${rawHeaders.join()}`);
+    response.writeHead(401, { connection: 'close' }).end('{}');
+  });
+  await once(other.listen(port, '127.0.0.1'), 'listening');
+  await until(/cannot read from this upstream/);
+  expect(requests.join()).toContain('/local-key/proof');
+  expect(requests.join()).not.toContain(key.token);
 });
 
 it('a link to a port that fetch refuses says so', async () => {

@@ -206,7 +206,7 @@ describe('relay with an upstream', () => {
     const top = await startRelay({ port: 0, token: TOKEN });
     const watch = watchLogger();
     const without = await startRelay(
-      { port: 0, 'local-read': 'metadata', upstream: [top.url] },
+      { port: 0, 'local-read': 'metadata', upstream: [top.url], 'upstream-as-owner': false },
       { logger: watch.logger },
     );
     await watch.until(/^cannot read from this upstream/);
@@ -222,7 +222,7 @@ describe('relay with an upstream', () => {
     let top = await startRelay({ port, 'local-read': 'metadata' });
     const events = buildSession(4);
     await post(top.url, events.slice(0, 3));
-    const { relay, until } = await reading([top.url]);
+    const { relay, until } = await reading([top.url], { 'upstream-as-owner': false });
     const lines = await stream(relay.url, { from: 'all' });
     await lines.until((all) => all.length === 3);
     await top.close();

@@ -3,6 +3,7 @@ import { definePlugin, defineService } from '@aepkit/plugin';
 import { CHAIN_MEMBER, chainToJson, LocalChain } from './chain.js';
 import { Link, type LinkState } from './link.js';
 import { loadUpstreams } from './load-upstreams.js';
+import { clearRefusals, RefusalNotice } from './refusal-notice.js';
 import { loadSelection } from './selection.js';
 import { settings } from './settings.js';
 
@@ -33,11 +34,12 @@ export const upstreamPlugin = definePlugin({
     await loadUpstreams(values);
   },
   async setup(host, values) {
-    const { hub, logger, ignored, store } = host;
+    const { hub, logger, ignored, notices, store } = host;
     const upstreams = await loadUpstreams(values);
     const selection = loadSelection(values);
     const chain = new LocalChain(host.id);
     let links: readonly Link[] = [];
+    await clearRefusals(notices);
 
     host.announce(CHAIN_MEMBER, () => chainToJson(chain));
     host.provide(UPSTREAMS, () => new Map(links.map((link) => [link.url, link.state])));
@@ -52,7 +54,10 @@ export const upstreamPlugin = definePlugin({
       ready() {
         const asOwner = values['upstream-as-owner'];
         const shared = { asOwner, selection, chain, hub, logger, ignored, events: store.events };
-        links = upstreams.map((upstream) => new Link({ ...shared, upstream }));
+        links = upstreams.map((upstream, index) => {
+          const refusal = new RefusalNotice(notices, upstream.url, index);
+          return new Link({ ...shared, upstream, refusal });
+        });
       },
       describe() {
         if (links.length === 0) return undefined;
@@ -65,6 +70,7 @@ export const upstreamPlugin = definePlugin({
       },
       async stop() {
         await Promise.all(links.map((link) => link.close()));
+        await clearRefusals(notices);
       },
     };
   },

@@ -1,8 +1,7 @@
 import { isLoopbackHost } from '@aepkit/access/internal';
-import { ownerTokenFile, readOwnerToken } from '@aepkit/access/internal/owner-token';
+import { findLocalKey } from '@aepkit/access/internal/local-key';
 import type { Values } from '@aepkit/config';
-import { dataSettings, loadSomeSettings } from '@aepkit/config/internal';
-import { settingsFile } from '@aepkit/config/internal/folders';
+import { stateFolder } from '@aepkit/config/internal/folders';
 
 import { readTokenFile } from '../../endpoint-access.js';
 import { EndpointError } from '../../errors.js';
@@ -13,6 +12,8 @@ export interface Upstream {
   /** The base URL, with a trailing slash. */
   readonly url: string;
   readonly token: string | undefined;
+  /** Set if `token` is a local key: the URL that proved it, since `localhost` can lead elsewhere. */
+  readonly provenUrl?: string;
 }
 
 const TOKEN = /^[A-Za-z0-9._~+/-]+=*$/;
@@ -60,7 +61,7 @@ export async function loadUpstreams(
     if (second === undefined) assignToken(location, first);
     else assignToken(location, second, first);
   }
-  // Without a token, the link would fall back to the owner's.
+  // Without a token, the link would fall back to the local key.
   if (file !== undefined && tokens.size === 0) throw upstreamError(`${file} contains no token`);
   if (values['upstream-token'] !== undefined) {
     assignToken('upstream-token', values['upstream-token']);
@@ -68,21 +69,13 @@ export async function loadUpstreams(
   return urls.map((url) => ({ url, token: tokens.get(url) }));
 }
 
-/**
- * Falls back to the owner token, which changes at each start, if the upstream is this user's own
- * collector. The origin must match exactly, because `localhost` could reach another user's program
- * instead of `127.0.0.1`.
- */
-export async function withOwnerToken(upstream: Upstream): Promise<Upstream> {
+/** Falls back to the local key, if the upstream is one of this user's servers. Never rejects. */
+export async function withLocalKey(upstream: Upstream, signal: AbortSignal): Promise<Upstream> {
   if (upstream.token !== undefined) return upstream;
-  const { data } = loadSomeSettings(dataSettings, {
-    env: process.env,
-    userConfig: settingsFile(),
-  }).values;
-  const owner = await readOwnerToken(ownerTokenFile(data));
-  return owner !== undefined && new URL(owner.url).origin === new URL(upstream.url).origin
-    ? { ...upstream, token: owner.token }
-    : upstream;
+  const key = await findLocalKey(stateFolder(), new URL(upstream.url), (address, init) =>
+    fetch(address, { ...init, redirect: 'error', signal: AbortSignal.any([init.signal, signal]) }),
+  );
+  return key === undefined ? upstream : { ...upstream, token: key.token, provenUrl: key.url };
 }
 
 function parseBaseUrl(text: string): string {

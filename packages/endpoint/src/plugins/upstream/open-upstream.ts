@@ -24,17 +24,17 @@ import type { Selection } from './selection.js';
  * @throws {@link ClientError} if it's unreachable
  */
 export async function inspectUpstream(
-  { url, token }: Upstream,
+  { url, token, provenUrl: address = url }: Upstream,
   chain: LocalChain,
   signal: AbortSignal,
 ): Promise<Discovery> {
-  const discovery = await discover(url, defined({ signal, token })).catch((error: unknown) => {
+  const discovery = await discover(address, defined({ signal, token })).catch((error: unknown) => {
     throw error instanceof ClientError && error.code === 'unauthorized'
       ? upstreamError(`it does not accept the token (${error.message})`)
       : error;
   });
   const upstreamChain = checkChain(url, discovery, chain);
-  checkVersionAndAddresses(url, discovery);
+  checkVersionAndAddresses(address, discovery);
   if (upstreamChain !== undefined) chain.upstreams.set(url, upstreamChain);
   return discovery;
 }
@@ -83,11 +83,14 @@ export const RETRY_MS = { minBackoffMs: 250, maxBackoffMs: 15_000 } as const;
 /** A subscription to an upstream, which reconnects automatically. */
 export interface UpstreamStream {
   readonly subscription: Subscription;
+  /** Rejects if the connection lacks the current local key, as when its server was just starting. */
+  readonly checkToken: () => Promise<void>;
   readonly close: () => Promise<void>;
 }
 
 interface OpenUpstreamOptions {
-  readonly token: string | undefined;
+  /** Called for each connection, since a local key lasts for one run of its server. */
+  readonly findUpstream: () => Promise<Upstream>;
   /** This endpoint's id. */
   readonly id: string;
   /** Where to resume. */
@@ -101,22 +104,39 @@ interface OpenUpstreamOptions {
  */
 export function openUpstream(
   { url, endpoints }: Discovery,
-  { token, id, positions, selection: { filter, capture } }: OpenUpstreamOptions,
+  { findUpstream, id, positions, selection: { filter, capture } }: OpenUpstreamOptions,
 ): UpstreamStream {
-  const clientOptions = defined({ ...RETRY_MS, token, endpoints });
+  let sentToken: string | undefined;
+  const findAddress = async () => {
+    const { token, provenUrl = url } = await findUpstream();
+    sentToken = new URL(provenUrl).origin === new URL(url).origin ? token : undefined;
+    return { url, token: sentToken };
+  };
+  const checkToken = async (): Promise<void> => {
+    if ((await findUpstream()).token !== sentToken) throw new Error('it has just restarted');
+  };
+  const clientOptions = { ...RETRY_MS, endpoints };
   const subscribeOptions = { filter, capture, from: 'all', redeliveries: true, positions } as const;
   if (endpoints.socket !== undefined) {
-    const client = connect(url, {
+    const client = connect(findAddress, {
       ...clientOptions,
       role: 'consumer',
       identity: { agent: 'aepkit', instance: id },
       proveMessage,
     });
-    return { subscription: client.subscribe(subscribeOptions), close: () => client.close() };
+    return {
+      subscription: client.subscribe(subscribeOptions),
+      checkToken,
+      close: () => client.close(),
+    };
   }
   if (endpoints.stream === undefined) {
     throw upstreamError('it offers neither a WebSocket nor a stream');
   }
-  const client = connectHttp(url, clientOptions);
-  return { subscription: client.subscribe(subscribeOptions), close: () => client.close() };
+  const client = connectHttp(findAddress, clientOptions);
+  return {
+    subscription: client.subscribe(subscribeOptions),
+    checkToken,
+    close: () => client.close(),
+  };
 }

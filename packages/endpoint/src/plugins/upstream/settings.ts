@@ -28,7 +28,7 @@ export const settings = {
     guardsAccess: true,
     default: true,
     flag: false,
-    help: 'Falls back to the owner token if an upstream is your own collector on this machine.',
+    help: 'Reads your own servers on this machine with their local key, if an upstream has no token.',
   }),
   'upstream-token': string({
     guardsAccess: true,

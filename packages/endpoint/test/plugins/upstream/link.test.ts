@@ -33,7 +33,8 @@ async function openLink(events: EventLog = memoryLog(), settings = {}) {
   const open = vi.spyOn(upstreams, 'openUpstream').mockImplementation(() => {
     if (items.writableEnded) items = new PassThrough({ objectMode: true });
     const subscription = { items: () => items, positions: () => [] } as never;
-    return { subscription, close: () => Promise.resolve(void items.end()) };
+    const checkToken = () => Promise.resolve();
+    return { subscription, checkToken, close: () => Promise.resolve(void items.end()) };
   });
   const progress = () => open.mock.lastCall![1].positions;
   upstreamReadsFrom('other');
@@ -53,6 +54,7 @@ async function openLink(events: EventLog = memoryLog(), settings = {}) {
     events,
     logger: watch.logger,
     ignored,
+    refusal: { show: vi.fn(), clear: vi.fn() },
   });
   onTestFinished(() => link.close().finally(() => vi.useRealTimers()));
   const give = (...more: ResumeItem[]): void => more.forEach((item) => items.write(item));
