@@ -8,7 +8,7 @@ import {
 } from 'node:fs';
 
 import type { WireEvent } from '@aepkit/envelope';
-import { buildEvent, buildSession, tempDir } from '@aepkit/testkit';
+import { buildEvent, buildSession, buildWire, tempDir } from '@aepkit/testkit';
 import { lines } from '@aepkit/testkit/commands';
 import { needs } from '@aepkit/testkit/system';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
@@ -179,6 +179,24 @@ describe('aep tail FILE', () => {
     expect(ids((await aep.run([...command, '--no-follow'])).stdout)).toEqual(
       idsOf(events.slice(9, 10)),
     );
+  });
+
+  it('tail repeats nothing of a slow copy, but shows a new Event at an old position', async () => {
+    await using home = await tempDir();
+    const log = home.file('s.jsonl');
+    const events = buildSession(4);
+    const rewritten = buildWire({ ...events[0]!.event, id: 'another' });
+    writeFileSync(log, text(events.slice(0, 3)));
+    const tail = aepIn(home.path).start(['tail', log, '--json']);
+    await tail.output(shown(events[2]));
+    writeFileSync(log, text(events.slice(0, 1)));
+    await tail.output(/was truncated/);
+    appendFileSync(log, text(events.slice(1)));
+    await tail.output(shown(events[3]));
+    writeFileSync(log, text([rewritten]));
+    await tail.output(shown(rewritten));
+    await tail.stop('SIGINT');
+    expect(ids(tail.stdout())).toEqual(idsOf([...events, rewritten]));
   });
 
   it('tail --state reports that a log was replaced, and shows the new one', async () => {
