@@ -6,14 +6,13 @@ import {
   closeSync,
   constants,
   openSync,
-  readdirSync,
   readSync,
   realpathSync,
   rmSync,
   statSync,
   truncateSync,
 } from 'node:fs';
-import { basename, dirname, join, resolve } from 'node:path';
+import { basename, dirname, resolve } from 'node:path';
 
 import { errorMessage } from '@aepkit/utils';
 import { makeFolder } from '@aepkit/utils/files';
@@ -196,16 +195,4 @@ function notAHistoryError(path: string): HistoryError {
     'not-a-history',
     `${path} belongs to another program, or is damaged beyond repair. Move it away, or choose another path`,
   );
-}
-
-/** Lists the copies left behind by upgrades, restores and repairs. */
-export function listCopies(path: string): readonly string[] {
-  const folder = dirname(path);
-  const prefix = `${basename(path)}.`;
-  return readdirSync(folder)
-    .filter(
-      (name) =>
-        name.startsWith(prefix) && /^(?:v\d+|replaced)\.bak/.test(name.slice(prefix.length)),
-    )
-    .map((name) => join(folder, name));
 }

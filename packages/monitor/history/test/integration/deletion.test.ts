@@ -1,4 +1,4 @@
-import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { readdirSync, readFileSync, utimesSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 
 import { expect, it, vi } from 'vitest';
@@ -53,6 +53,22 @@ it('the text of a deleted session is in no file of the folder', async () => {
   expect((await history.search({ text: 'other 599' })).hits).toHaveLength(2);
   expect(await history.stats()).toMatchObject({ events: 1200, sessions: 2 });
   expect((await history.rows('turns', { limit: Infinity })).length).toBe(1200);
+});
+
+it("an upgrade's copy expires with the sessions of its day, and never without an age limit", async () => {
+  await using store = await testStore();
+  const { history, path } = store;
+  const upgrades = { 'v1.bak': 1000, 'v1.bak-2': 1000, 'v2.bak': 3000 };
+  const others = { 'replaced.bak': 1000, 'mine.bak': 1000 };
+  for (const [name, seconds] of Object.entries({ ...upgrades, ...others })) {
+    writeFileSync(`${path}.${name}`, SECRET);
+    utimesSync(`${path}.${name}`, seconds, seconds);
+  }
+  const left = () => filesWith(path, SECRET).map((name) => name.split('.').at(-2));
+  await history.prune({ maxBytes: 1 });
+  expect(left()).toHaveLength(5);
+  await history.prune({ before: 2_000_000 });
+  expect(left().sort()).toEqual(['mine', 'replaced', 'v2']);
 });
 
 it('a deletion continues after a crash', async () => {

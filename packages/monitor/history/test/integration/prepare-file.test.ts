@@ -5,9 +5,10 @@ import { tempDir } from '@aepkit/testkit';
 import { needs } from '@aepkit/testkit/system';
 import { describe, expect, it } from 'vitest';
 
+import { listCopies } from '../../src/copies.js';
 import { openHistory } from '../../src/index.js';
 import { type Migration, MIGRATIONS, SCHEMA_VERSION } from '../../src/migrations.js';
-import { listCopies, prepareFile } from '../../src/prepare-file.js';
+import { prepareFile } from '../../src/prepare-file.js';
 import { APPLICATION_ID } from '../../src/schema.js';
 import { at, query, testStore } from '../support.js';
 
