@@ -82,7 +82,7 @@ export const scenarios = [
     name: 'stop-and-pause',
     agents: ['claude', 'codex', 'codex-shared', 'opencode', 'opencode2', 'kilo'],
     isTrusted: true,
-    expects: 'A pause holds the next call back, a stop ends the turn, and a crash lets it go on.',
+    expects: 'A pause holds the next call back, also across restarts, and a stop ends the turn.',
     async run(t) {
       await startPaused(t, 'Build the shop', run(t, 'sh build.sh'), { text: 'It is built.' });
       await offers(t, 'in a pause', { stop: 'now', pause: true });
@@ -106,11 +106,16 @@ export const scenarios = [
       await isStopped(t, 'after a stop during a pause', 2);
 
       await startPaused(t, 'Deploy the shop', run(t, 'sh deploy.sh'), { text: 'It is live.' });
-      await t.aep.stop('SIGKILL');
-      await t.expect('the call after a crash', () => t.exists('deploy.sh.started'), true);
-      await t.aep.start();
+      for (const signal of ['SIGKILL', 'SIGTERM']) {
+        await t.aep.stop(signal);
+        await t.aep.start();
+        await offers(t, `after ${signal}`, { stop: 'now', pause: true });
+        await t.agree(`after ${signal}`, PAUSED);
+        t.expectNow(`the call after ${signal}`, t.exists('deploy.sh.started'), false);
+      }
+      t.expectNow('resume after the restart', await send(t, 'resume'), 'accepted');
+      await t.expect('the call after the restart', () => t.exists('deploy.sh.started'), true);
       await t.agree('after the restart', { ...steps.WORKING, phase: null });
-      await offers(t, 'after the restart', { stop: 'now', pause: true });
       t.expectNow('stop after the restart', await send(t, 'stop'), 'accepted');
       await isStopped(t, 'after the last stop', 3);
       t.expectNow('the call that was stopped', t.exists('released.txt'), false);

@@ -1,8 +1,9 @@
 // Waits at an armed pause point: see `protocol/pause-point.ts`.
 import { parseBoundedJson } from '@aepkit/utils';
 
-import { postHook } from './hook-post.js';
+import type * as SlowPath from './hook-record.js';
 import { findHookTarget } from './hook-target.js';
+import { RESTART_WINDOW_MS, waitForDecision } from './hook-wait.js';
 import { type PauseResponse, TICKET_TYPE } from './protocol/pause-point.js';
 import { report } from './report.js';
 
@@ -10,26 +11,28 @@ import { report } from './report.js';
 const TICKET_TIMEOUT_MS = 10_000;
 
 /**
- * Returns the monitor's verdict. It never rejects: if the monitor stops, fails or hangs, the
- * agent continues.
- *
- * @param findWaitMs returns how long the agent may be paused. With 0, it can only be stopped
+ * Returns the monitor's verdict, and never rejects. A held call waits for a restart, and is refused
+ * if the monitor stays down. Any other call goes ahead without a monitor.
  */
 export async function waitAtPausePoint(
   ticket: string,
-  findWaitMs: (agent: string) => Promise<number>,
+  loadSlowPath: () => Promise<Pick<typeof SlowPath, 'findPauseMs' | 'findRefusal'>>,
 ): Promise<PauseResponse> {
+  let fallback: PauseResponse = { verdict: 'go' };
   try {
-    const [agent = ''] = ticket.split('/');
+    const [agent = '', hook = ''] = ticket.split('/');
     const target = await findHookTarget(agent, process.env);
     // The agent obeys the output, so only the user's own monitor may choose it.
-    if (!target.isOwn) return { verdict: 'go' };
-    const approvalWaitMs = await findWaitMs(agent);
-    const request = { type: TICKET_TYPE, body: Buffer.from(ticket), approvalWaitMs } as const;
-    const { body } = await postHook(target, request, TICKET_TIMEOUT_MS);
+    if (!target.isOwn) return fallback;
+    const { findPauseMs, findRefusal } = await loadSlowPath();
+    const refusal = await findRefusal(agent, hook);
+    const wait = { approvalWaitMs: await findPauseMs(agent), retryWindowMs: RESTART_WINDOW_MS };
+    const call = { agent, target, ...wait, onPending: () => void (fallback = refusal) };
+    const request = { type: TICKET_TYPE, body: Buffer.from(ticket) } as const;
+    const body = await waitForDecision(call, request, TICKET_TIMEOUT_MS);
     return parseBoundedJson(body) as unknown as PauseResponse;
   } catch (error) {
     report(error);
-    return { verdict: 'go' };
+    return fallback;
   }
 }

@@ -16,6 +16,7 @@ import {
   type HookRecord,
   isExpendable,
   MAX_PAUSE_S,
+  STOP_REASON,
 } from '@aepkit/adapters/kit';
 import {
   findMisplacedSecrets,
@@ -42,7 +43,7 @@ import { type HookRequest, postHook } from './hook-post.js';
 import type { HookCall, HookTarget } from './hook-target.js';
 import { createRecordFilter } from './listed-secrets.js';
 import { captureOptions, type CaptureSettings } from './protocol/capture-options.js';
-import { ARMED_FILE } from './protocol/pause-point.js';
+import { ARMED_FILE, type PauseResponse } from './protocol/pause-point.js';
 import { report } from './report.js';
 import { sendCall } from './send-call.js';
 import { saveSettingsProblem } from './settings-problem.js';
@@ -206,6 +207,12 @@ export async function findPauseMs(agent: string): Promise<number> {
   if (isCi(process.env) || hookSettings.isAttended?.(process.env) === false) return 0;
   // The arguments are only read if there's an `isScript`, since that spawns `ps` on macOS.
   return hookSettings.isScript?.(await readAgentArguments()) === true ? 0 : 1000 * MAX_PAUSE_S;
+}
+
+/** Returns the verdict for a held call that nobody can allow anymore. */
+export async function findRefusal(agent: string, hook: string): Promise<PauseResponse> {
+  const { stop, deny } = (await loadAgent(agent)).steering?.pausePoints?.[hook] ?? {};
+  return { verdict: 'stop', reason: STOP_REASON, output: stop ?? deny?.(STOP_REASON) };
 }
 
 async function readAgentArguments(): Promise<readonly string[]> {

@@ -9,15 +9,29 @@ import { findHookTarget, type HookCall, type HookTarget } from './hook-target.js
 import { STOPPING } from './protocol/response.js';
 
 const RETRY_DELAY_MS = 250;
+/** How long a held call waits for the monitor to come back, if that keeps nobody else waiting. */
+export const RESTART_WINDOW_MS = 300_000;
+
+type WaitingCall = Pick<
+  HookCall,
+  'agent' | 'target' | 'approvalWaitMs' | 'retryWindowMs' | 'onPending'
+>;
 
 /**
  * Sends a request and returns the body of the final response. If the connection breaks while the
- * request is held, it's resent, and the monitor recognizes it by its idempotency key. Rejects
- * like {@link postHook}.
+ * request is held, it's resent, and the monitor recognizes it by its idempotency key or ticket.
+ * Rejects like {@link postHook}.
+ *
+ * @param firstTimeoutMs how long the monitor has to start holding it. Default: the retry window
  */
-export async function waitForDecision(call: HookCall, request: HookRequest): Promise<string> {
+export async function waitForDecision(
+  call: WaitingCall,
+  request: HookRequest,
+  firstTimeoutMs?: number,
+): Promise<string> {
   const deadline = Date.now() + call.approvalWaitMs;
-  let retryDeadline = Math.min(deadline, Date.now() + call.retryWindowMs);
+  let retryDeadline =
+    Date.now() + (firstTimeoutMs ?? Math.min(call.approvalWaitMs, call.retryWindowMs));
   let parentCheck: NodeJS.Timeout | undefined;
   /** How many times the monitor has confirmed that it's holding the request. */
   let holdCount = 0;
@@ -33,10 +47,9 @@ export async function waitForDecision(call: HookCall, request: HookRequest): Pro
 
   const post = async (): Promise<string> => {
     const target = holdCount === 0 ? call.target : await refreshTarget(call);
-    const { idempotencyKey } = call;
-    const approvalWaitMs = Math.max(1, deadline - Date.now());
+    const approvalWaitMs = call.approvalWaitMs === 0 ? 0 : Math.max(1, deadline - Date.now());
     const timeoutMs = Math.max(target.timeoutMs, retryDeadline - Date.now());
-    const heldRequest = { ...request, idempotencyKey, approvalWaitMs, onPending };
+    const heldRequest = { ...request, approvalWaitMs, onPending };
     const { body: response } = await postHook(target, heldRequest, timeoutMs);
     if (isStopping(response)) throw new Error('the monitor has stopped');
     return response;
@@ -65,7 +78,7 @@ export async function waitForDecision(call: HookCall, request: HookRequest): Pro
  * A restarted monitor has a new secret. Rejects if `isOwn` has changed, because only the user's
  * own monitor may receive unreduced calls.
  */
-async function refreshTarget({ agent, target }: HookCall): Promise<HookTarget> {
+async function refreshTarget({ agent, target }: WaitingCall): Promise<HookTarget> {
   const newTarget = await findHookTarget(agent, process.env);
   if (newTarget.isOwn !== target.isOwn) throw new Error('the monitor has stopped');
   return newTarget;

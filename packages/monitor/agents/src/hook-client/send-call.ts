@@ -15,7 +15,7 @@ export async function sendCall(call: HookCall, request: HookRequest): Promise<Se
       if (response.ticket !== undefined) call.onTicket(response.ticket);
       if (response.expectsJson) call.onExpectsJson();
     } else {
-      const response = await waitForDecision(call, request);
+      const response = await waitForDecision(call, { ...request, idempotencyKey });
       if (response !== '') await call.printOutput(response);
     }
     return 'accepted';

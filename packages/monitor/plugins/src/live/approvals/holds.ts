@@ -9,7 +9,7 @@ import { type AepEvent, timeMs } from '@aepkit/envelope';
 import type { Logger } from '@aepkit/plugin';
 import { after, backgroundTimers, ownString } from '@aepkit/utils';
 
-import type { LiveSession } from '../session/live-session.js';
+import { type LiveSession, RECONNECT_AFTER_START_MS } from '../session/live-session.js';
 import {
   type CloseReason,
   type CommandVerdict,
@@ -29,8 +29,6 @@ import type { HeldPreview } from './previews.js';
 
 /** How long a hook command has to reconnect after losing its connection. */
 const RECONNECT_MS = 1000;
-/** Longer after a restart, when the machine is often busy. */
-const RECONNECT_AFTER_START_MS = 5000;
 
 export interface ApprovalResult {
   /**

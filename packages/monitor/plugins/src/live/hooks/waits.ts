@@ -3,7 +3,7 @@ import type { ServerResponse } from 'node:http';
 
 import type { Principal } from '@aepkit/access';
 import { MAX_PAUSE_S } from '@aepkit/adapters/kit';
-import { TICKET_TYPE } from '@aepkit/agents/hook-client/protocol';
+import { STOPPING, TICKET_TYPE } from '@aepkit/agents/hook-client/protocol';
 import { findAgentProcess } from '@aepkit/agents/process';
 import { json, RouteError } from '@aepkit/plugin';
 import type { Context } from 'hono';
@@ -37,7 +37,7 @@ export function writeProcessing(c: Context): void {
  */
 export async function respondAfterWait(
   { c, principal, agent, type }: WaitRequest,
-  sessions: Pick<Sessions, 'get' | 'open'>,
+  sessions: Pick<Sessions, 'findRecovered' | 'isClosed' | 'open'>,
 ): Promise<Response> {
   // Anyone else could intercept a prompt, or end a pause.
   if (principal.isHook !== true) {
@@ -59,11 +59,11 @@ export async function respondAfterWait(
   }
   const pausePoint = parseTicket(body);
   if (pausePoint === undefined) throw invalid;
-  writeProcessing(c);
+  const session = await sessions.findRecovered(pausePoint);
+  // A hook that was told to wait goes on to the next monitor, and any other lets its call pass.
+  if (!sessions.isClosed) writeProcessing(c);
   const requestedMs = Math.max(0, Number(c.req.header(WAIT_HEADER)) || 0);
   const waitMs = Math.min(requestedMs, 1000 * MAX_PAUSE_S);
-  const response = await sessions
-    .get(pausePoint)
-    ?.pausePoints?.arrive({ ...pausePoint, waitMs, signal });
-  return json(response ?? { verdict: 'go' }, 200);
+  const response = await session?.pausePoints?.arrive({ ...pausePoint, waitMs, signal });
+  return json(sessions.isClosed ? { held: STOPPING } : (response ?? { verdict: 'go' }), 200);
 }

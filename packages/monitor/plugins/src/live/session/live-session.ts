@@ -18,6 +18,9 @@ import type { PausePoints } from './pause-points.js';
 import type { LiveSessionInfo } from './services.js';
 import type { Tracker } from './tracker.js';
 
+/** How long a held call has to reconnect after a restart, when the machine is often busy. */
+export const RECONNECT_AFTER_START_MS = 5000;
+
 /** A kind of part. Each session gets its own instance: see {@link LiveSession.part}. */
 export interface PartDefinition<Part extends SessionPart = SessionPart> {
   create(session: LiveSession): Part;

@@ -42,6 +42,7 @@ export class Sessions implements LiveSessions {
   readonly #gaugeListeners: GaugeListener[] = [];
   readonly #checkoutListeners: ((report: CheckoutReport) => Promise<void>)[] = [];
   readonly #context: SessionContext;
+  #isRecovered = false;
   #isClosed = false;
 
   constructor({ hub, hookIngest, history, instance, markArmed, logger }: SessionsDeps) {
@@ -72,6 +73,12 @@ export class Sessions implements LiveSessions {
 
   get(name: SessionName): LiveSession | undefined {
     return this.#sessions.get(toSessionKey(name));
+  }
+
+  /** Like {@link get}, for a hook that may have reconnected before its session has recovered. */
+  async findRecovered(name: SessionName): Promise<LiveSession | undefined> {
+    if (!this.#isRecovered) await this.get(name)?.recover();
+    return this.get(name);
   }
 
   all(): readonly LiveSession[] {
@@ -114,9 +121,10 @@ export class Sessions implements LiveSessions {
       }
     }
     await Promise.all(recoveries);
+    this.#isRecovered = true;
   }
 
-  /** Lets paused agents continue, and leaves the rest to the next monitor. Never rejects. */
+  /** Leaves held calls to the next monitor. Never rejects. */
   async close(): Promise<void> {
     this.#isClosed = true;
     this.targets.close();

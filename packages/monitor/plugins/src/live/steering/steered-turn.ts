@@ -53,7 +53,7 @@ export interface SteeredTurn {
   cancelTimer: () => void;
   /** When the agent was last interrupted, in milliseconds since 1970. */
   interruptedAt: number;
-  readonly request: PauseRequest | undefined;
+  request: PauseRequest | undefined;
   /** Event id of `request`, once it has been emitted. */
   requestId: string | undefined;
   /** The chosen option or `timeout`. Undefined if the request simply went away. */
@@ -99,14 +99,18 @@ export function reportPhase(adapter: HookAdapter, turn: SteeredTurn): WireEvent[
   return [adapter.createEvent(name.session, draft)];
 }
 
-/** Returns the Event for the request of a paused turn, unless it was asked before. */
+function isAsking(adapter: HookAdapter, { name, requestId }: SteeredTurn): boolean {
+  return adapter.requests(name.session).some(({ id }) => id === requestId);
+}
+
+/** Returns the Event for the request of a paused turn, unless it's open already. */
 export function openRequest(
   adapter: HookAdapter,
   turn: SteeredTurn,
   options: readonly string[],
 ): WireEvent[] {
   const { name, run, request, expiresAt } = turn;
-  if (request === undefined || turn.requestId !== undefined || turn.phase !== 'paused') return [];
+  if (request === undefined || isAsking(adapter, turn) || turn.phase !== 'paused') return [];
   if (adapter.openRun(name.session) !== run) return [];
 
   const { subject, prompt } = request;
@@ -128,8 +132,7 @@ export function openRequest(
 /** Returns the Events that close the request of a turn that is no longer paused. */
 export function closeRequest(adapter: HookAdapter, turn: SteeredTurn): WireEvent[] {
   const { name, run, requestId, answer, note, cause } = turn;
-  const isOpen = adapter.requests(name.session).some(({ id }) => id === requestId);
-  if (!isOpen || turn.phase === 'paused') return [];
+  if (!isAsking(adapter, turn) || turn.phase === 'paused') return [];
 
   const create = (type: string, causeId: string | undefined, data?: JsonObject): WireEvent =>
     adapter.createEvent(name.session, { type, subject: requestId, run, cause: causeId, data });

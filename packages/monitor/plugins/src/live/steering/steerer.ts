@@ -3,22 +3,21 @@
 //     working → pausing → paused → working
 //     any of these → cancelling → the end of the turn
 //
-// Phases are only kept in memory, so every agent continues if the monitor exits.
+// The next monitor takes a turn over from its stored Events, and held calls reconnect to it.
 import { addAbortListener } from 'node:events';
 
 import { type HookAdapter, type PausePoint, STOP_REASON } from '@aepkit/adapters/kit';
 import type { PauseResponse } from '@aepkit/agents/hook-client/protocol';
 import type { AepEvent } from '@aepkit/envelope';
-import type { HistoryReader } from '@aepkit/history';
-import { CONFIRM_WITHIN_MS, GUARDRAIL_SUBJECT, toOverview } from '@aepkit/model/activity';
+import type { History } from '@aepkit/history';
+import { CONFIRM_WITHIN_MS } from '@aepkit/model/activity';
 import type { Logger } from '@aepkit/plugin';
 import { after, backgroundTimers, delay } from '@aepkit/utils';
 
 import type { CreateEvents } from '../ingest/ingest.js';
-import type { LiveSession } from '../session/live-session.js';
-import type { SessionPart } from '../session/part.js';
+import { type LiveSession, RECONNECT_AFTER_START_MS } from '../session/live-session.js';
+import type { CloseReason, SessionPart } from '../session/part.js';
 import type { PausePointArrival, PausePoints } from '../session/pause-points.js';
-import { findOwnSummary } from '../shared/summaries.js';
 import type { Channels } from './channels.js';
 import {
   type Cause,
@@ -34,6 +33,7 @@ import {
   type Waiter,
 } from './steered-turn.js';
 import type { StopChannel } from './stop-channel.js';
+import { NO_LISTENER, readStoredTurn } from './stored-turn.js';
 
 /** A turn can have this many held calls. Any more are denied. */
 const MAX_WAITERS = 64;
@@ -51,7 +51,7 @@ const TURN_ENDS = new Set(['run.finished', 'run.failed', 'run.cancelled']);
 
 export interface SteererDeps {
   readonly channels: Channels;
-  readonly history: Pick<HistoryReader, 'sessions'>;
+  readonly history: Pick<History, 'events'>;
   readonly logger: Logger;
 }
 
@@ -61,6 +61,8 @@ export class Steerer implements SessionPart, PausePoints {
   readonly #session: LiveSession;
   readonly #deps: SteererDeps;
   #turn: SteeredTurn | undefined;
+  /** Whether the stored phase has to stay as it is, for the next monitor. */
+  #isHandedOver = false;
 
   constructor(session: LiveSession, deps: SteererDeps) {
     this.channels = deps.channels;
@@ -77,6 +79,11 @@ export class Steerer implements SessionPart, PausePoints {
     return this.#turn !== undefined;
   }
 
+  /** Whether the open request is from before a restart, so that nobody would hear its answer. */
+  get hasOrphanedRequest(): boolean {
+    return this.#turn?.request?.onContinue === NO_LISTENER;
+  }
+
   /** Makes the agent wait before its next call. This can't override a stop. */
   pause(run: string, cause?: Cause, request?: PauseRequest): void {
     if (this.#session.isClosed) return;
@@ -85,6 +92,11 @@ export class Steerer implements SessionPart, PausePoints {
     if (turn.phase !== 'cancelling') turn.cause = cause;
     void this.channels.armPausePoint();
     void this.#report(turn);
+  }
+
+  /** Gives a request from before a restart its callbacks back, if it's the same question. */
+  adopt(request: PauseRequest): void {
+    if (this.#turn?.request?.prompt === request.prompt) this.#turn.request = request;
   }
 
   /** Ends a pause. This can't override a stop. */
@@ -162,27 +174,26 @@ export class Steerer implements SessionPart, PausePoints {
     return { verdict: 'stop', reason, output: endsTurn ? stop : deny?.(reason) };
   }
 
-  /**
-   * If the monitor crashed while steering, the held hook was released when its connection
-   * dropped. Report that the agent is working again.
-   */
+  /** A turn that was paused counts as `pausing` until its hook reconnects. */
   async recover(): Promise<void> {
-    const { name } = this.#session;
-    const activity = (await findOwnSummary(this.#deps.history, name))?.activity;
-    if (activity === undefined || toOverview(activity, Date.now()).phase === undefined) return;
-
-    await this.#session.store((adapter) => {
-      if (this.#turn !== undefined) return [];
-      const turn = createTurn(name, adapter.openRun(name.session) ?? '');
-      const requests = adapter.requests(name.session);
-      turn.requestId = requests.find(({ subject }) => subject === GUARDRAIL_SUBJECT)?.id;
-      return [...closeRequest(adapter, turn), ...reportPhase(adapter, turn)];
+    await this.#session.store(async (adapter) => {
+      const stored = await readStoredTurn(this.#deps.history, adapter, this.#session.name);
+      if (stored === undefined || this.#turn !== undefined || this.#session.isClosed) return [];
+      if (stored.phase === 'working') return reportPhase(adapter, stored);
+      const turn = Object.assign(this.#steer(stored.run), stored);
+      turn.cancelTimer = after(backgroundTimers, RECONNECT_AFTER_START_MS, () => {
+        void this.channels.armPausePoint();
+        void this.#report(turn);
+      });
+      return [];
     });
   }
 
-  /** Releases the agent, and waits until that's stored. */
-  async close(): Promise<void> {
-    if (this.#turn !== undefined) await this.#finish(this.#turn, 'go');
+  /** Ends the held calls' waits. Only a dropped session is stored as working again. */
+  async close(reason: CloseReason): Promise<void> {
+    if (this.#turn === undefined) return;
+    this.#isHandedOver = reason === 'stopping';
+    await this.#finish(this.#turn, 'go');
   }
 
   #steer(run: string, request?: PauseRequest): SteeredTurn {
@@ -199,8 +210,8 @@ export class Steerer implements SessionPart, PausePoints {
     arrival: PausePointArrival,
   ): Promise<PauseVerdict> {
     if (arrival.waitMs <= STOP_MARGIN_MS) {
-      // The agent has just shown that it can wait, so this isn't its hook. Stay paused.
-      if (turn.phase === 'paused') return 'stop';
+      // Either a restart has used up the wait, or this isn't the hook of the agent that's paused.
+      if (arrival.waitMs > 0 || turn.phase === 'paused') return 'stop';
       this.channels.markAsUnattended();
       void this.#finish(turn, 'go');
       return 'go';
@@ -222,6 +233,7 @@ export class Steerer implements SessionPart, PausePoints {
 
   #startPause(turn: SteeredTurn, maxMs: number): void {
     const ms = Math.min(maxMs, turn.request?.waitMs ?? Infinity);
+    turn.cancelTimer();
     turn.phase = 'paused';
     turn.expiresAt = Date.now() + ms;
     turn.cancelTimer = after(backgroundTimers, ms, () => void this.#expire(turn));
@@ -317,6 +329,7 @@ export class Steerer implements SessionPart, PausePoints {
   /** Reads the turn's state at commit time, so that the last Event is always current. */
   #report(turn: SteeredTurn): Promise<void> {
     return this.#store(async (adapter: HookAdapter) => {
+      if (this.#isHandedOver) return [];
       const asks = turn.phase === 'paused' && turn.request !== undefined;
       const options = asks ? await this.#listOptions() : [];
       return [

@@ -1,10 +1,9 @@
 // A pause that asks whether to continue.
-import { OWNER } from '@aepkit/access';
 import { denyCall } from '@aepkit/adapters/kit';
 import { buildActivity } from '@aepkit/model/activity';
 import { expect, it } from 'vitest';
 
-import { createStage, startStage, STOP_MARGIN_MS } from './stage.js';
+import { startStage, STOP_MARGIN_MS } from './stage.js';
 
 const GO = { verdict: 'go' };
 const END_TURN = { verdict: 'stop', output: { continue: false } };
@@ -206,31 +205,4 @@ it('a session that is already steered, or cannot wait, is not asked', async () =
   expect(all.map((each) => each.canAsk())).toEqual([true, false, false, false]);
   for (const each of all) await each.ask();
   expect(all.map((each) => each.phases())).toEqual([['pausing'], ['cancelling'], [], []]);
-});
-
-it('after a crash, the next monitor reports that paused agents continue', async () => {
-  const { open, start, crash, world } = createStage();
-  const [paused, working, foreign] = [open(), open(), open()];
-  await start();
-  for (const each of [paused, foreign]) {
-    await each.ask();
-    await each.arrive();
-  }
-  paused.hook('PermissionRequest', { tool_name: 'Bash', tool_input: { command: 'make' } });
-  const summarize = (each: typeof paused, sender = OWNER) => ({
-    ...each.name,
-    sender,
-    activity: buildActivity(each.events()[0]!.source, each.name.session, each.events()),
-  });
-  world.summaries = [
-    { ...summarize(foreign), agent: 'codex' },
-    ...[summarize(paused), summarize(working), summarize(foreign, 'laptop')],
-  ];
-  await crash();
-  const request = paused.events().find(({ subject }) => subject === 'brake');
-  expect(paused.events().slice(-2)).toMatchObject([
-    { type: 'attention.resolved', subject: request?.id },
-    { data: { phase: 'working' } },
-  ]);
-  expect([working.phases(), foreign.phases()]).toEqual([[], ['pausing', 'paused']]);
 });

@@ -128,7 +128,7 @@ it('an unattended agent continues, and can be paused again only in a new process
   const { session, open, live } = await startStage();
   live.set(session.name, { process: 'script' });
   await session.pause();
-  expect((await session.arrive({ waitMs: STOP_MARGIN_MS })).response).toEqual(GO);
+  expect((await session.arrive({ waitMs: 0 })).response).toEqual(GO);
   expect([session.isArmed(), await session.pause()]).toEqual([false, 'unsupported']);
   expect(await open().pause()).toBe('accepted');
 
@@ -162,12 +162,12 @@ it('at most 256 turns are paused, and the oldest one continues', async () => {
   expect(call.response).toEqual(GO);
 });
 
-it('a monitor that stops lets paused agents continue, and pauses no more', async () => {
+it('a monitor that stops ends its waits, leaves the pause stored, and pauses no more', async () => {
   const { session, live, world } = await startStage();
   await session.pause();
   const call = await session.arrive();
   await live.close();
-  expect([call.response, session.phases().at(-1)]).toEqual([GO, 'working']);
+  expect([call.response, session.phases().at(-1)]).toEqual([GO, 'paused']);
   await session.pause();
   expect([session.isArmed(), world.isArmed]).toEqual([false, false]);
 });

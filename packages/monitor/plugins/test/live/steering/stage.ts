@@ -1,7 +1,9 @@
+import { OWNER } from '@aepkit/access';
 import type { HookAdapter } from '@aepkit/adapters/kit';
 import { AGENTS } from '@aepkit/agents';
 import { fakeService, startPlugins } from '@aepkit/endpoint/testing';
 import { type AepEvent, createId, type WireEvent } from '@aepkit/envelope';
+import type { EventQuery } from '@aepkit/history';
 import { HISTORY } from '@aepkit/history/storage';
 import { buildEvent, buildWire, tick, watchLogger } from '@aepkit/testkit';
 import { fakeClock } from '@aepkit/testkit/fake-clock';
@@ -32,7 +34,12 @@ export function createStage() {
   const adapterOf = (agent: string): HookAdapter => adapters.get(agent)!;
   const events: AepEvent[] = [];
   const store = (wires: readonly WireEvent[]) => events.push(...wires.map(({ event }) => event));
-  const world = { isArmed: false, isDiskFull: false, summaries: [] as FakeSummary[] };
+  const world = {
+    isArmed: false,
+    isDiskFull: false,
+    summaries: [] as FakeSummary[],
+    senders: new Map<string, string>(),
+  };
   const findTerminal = vi.fn<FindTerminal>(() => Promise.resolve(undefined));
   const { logger, messages } = watchLogger();
 
@@ -53,11 +60,21 @@ export function createStage() {
     });
   let live = createLive();
 
+  const readNewestFirst = ({ session, types, senders }: EventQuery) =>
+    events
+      .filter((event) => event.session === session && types?.includes(event.type))
+      .filter(() => senders?.includes(world.senders.get(session ?? '') ?? OWNER) ?? true)
+      .map((event) => ({ event }))
+      .reverse();
+
   const startEndpoint = () =>
     startPlugins(
       [
         apiPlugin,
-        fakeService(HISTORY, { sessions: fakeSessions(() => world.summaries) }),
+        fakeService(HISTORY, {
+          sessions: fakeSessions(() => world.summaries),
+          events: readNewestFirst as never,
+        }),
         fakeService(SESSIONS, live),
         fakeService(FIND_TERMINAL, findTerminal),
         steeringPlugin,
@@ -108,7 +125,9 @@ export function createStage() {
       },
       /** Sends a command. Returns `accepted`, or the reason for rejecting it. */
       async send(type: string, members: object = {}) {
-        const verdict = await self.decide(type, members).verdict;
+        const { command, verdict: deciding } = self.decide(type, members);
+        const verdict = await deciding;
+        if (type === 'control.pause') events.push(command);
         store(verdict.events);
         verdict.onStored?.();
         await tick();
@@ -169,12 +188,16 @@ export function createStage() {
       onTestFinished(() => started.close());
       return (endpoint = started);
     },
-    /** Starts the next monitor. The previous one gets no chance to store anything. */
-    async crash() {
+    /** Starts the next monitor. After a crash, the previous one gets no chance to store anything. */
+    async restart(how: 'crash' | 'stop') {
       const names = live.list();
+      world.isDiskFull = how === 'crash';
+      await live.close();
+      world.isDiskFull = false;
       live = createLive();
       for (const name of names) live.set(name);
-      await using _ = await startEndpoint();
+      const started = (endpoint = await startEndpoint());
+      onTestFinished(() => started.close());
       await live.recover();
     },
     /** Makes the next search for a terminal hang. Returns the function that lets it end. */
