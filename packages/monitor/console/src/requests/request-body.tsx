@@ -48,8 +48,7 @@ function Body({ slot, header, hasContext = false, onVerb, children }: RequestBod
   const guard = useClickGuard();
   const { run, isBusy, alert } = useAction();
   const [isSent, setSent] = useState(false);
-  // Check the kind, so that a permission prompt can't pose as a guardrail.
-  const reason = request.kind === 'other' ? readGuardrailReason(request.payload) : undefined;
+  const reason = findGuardrailReason(request);
   const preview = usePreview(request, reason === undefined && mayDecide(request));
   const verb = findFileVerb(preview);
   useLayoutEffect(() => {
@@ -88,6 +87,11 @@ function Body({ slot, header, hasContext = false, onVerb, children }: RequestBod
       </div>
     </OnCard>
   );
+}
+
+/** Checks the kind, so that a permission prompt can't pose as a guardrail. */
+function findGuardrailReason({ kind, payload }: SessionRequest) {
+  return kind === 'other' ? readGuardrailReason(payload) : undefined;
 }
 
 function canSend({ disabledReason }: SessionRequest): boolean {

@@ -23,7 +23,9 @@ export function HoldKeys(): null {
     return () => {
       removeEventListener('keydown', hold, true);
       // The field takes over later in the same render.
-      queueMicrotask(() => (typed = { text: '', hasEnter: false }));
+      queueMicrotask(() => {
+        typed = { text: '', hasEnter: false };
+      });
     };
   }, []);
   return null;

@@ -381,7 +381,7 @@ describe('notifications', () => {
 
   it('two quick switches both apply, although the first save is slow', async ({ monitor }) => {
     withSettings(monitor, { 'notify-on': buildSetting(['your-turn', 'failed', 'limit']) });
-    const slow = Promise.withResolvers<void>();
+    const slow = Promise.withResolvers<undefined>();
     monitor.respond(SAVE, async ({ body }: { body: { 'notify-on': string[] } }) => {
       await slow.promise;
       return { settings: { 'notify-on': buildSetting(body['notify-on']) } };
@@ -389,7 +389,7 @@ describe('notifications', () => {
     await showTab('notifications');
     await click(checkbox(/^Your turn/));
     await click(checkbox(/^Failed/));
-    slow.resolve();
+    slow.resolve(undefined);
     await settle();
     expect(settingStates.value['notify-on']?.value).toEqual(['limit']);
   });

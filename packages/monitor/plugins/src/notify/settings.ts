@@ -233,7 +233,8 @@ export function isQuietTime(hours: string | undefined, time: Date): boolean {
   const [, ...parts] = QUIET_HOURS.exec(hours ?? '') ?? [];
   const toMinutes = (index: number) =>
     Number(parts[index] ?? 0) * 60 + Number(parts[index + 1] ?? 0);
-  const [from, until] = [toMinutes(0), toMinutes(2)];
+  const from = toMinutes(0);
+  const until = toMinutes(2);
   const clock = time.getHours() * 60 + time.getMinutes();
   return from <= until ? clock >= from && clock < until : clock >= from || clock < until;
 }

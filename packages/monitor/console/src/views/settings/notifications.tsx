@@ -163,7 +163,8 @@ export function Notifications() {
       const others = readReasons()?.filter((each) => each !== reason) ?? [];
       return saveSettings({ 'notify-on': isOn ? [...others, reason] : others });
     };
-    return (lastSave.current = lastSave.current.then(save, save));
+    lastSave.current = lastSave.current.then(save, save);
+    return lastSave.current;
   };
   return (
     <>
