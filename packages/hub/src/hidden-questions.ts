@@ -4,6 +4,7 @@ import type { Principal } from '@aepkit/access';
 import type { AepEvent, JsonObject, WireEvent } from '@aepkit/envelope';
 import { attributesOf, parseStored, seal } from '@aepkit/envelope/internal';
 import {
+  gateTrusted,
   hidesQuestion,
   isShownWhole,
   needsWholeText,
@@ -18,12 +19,15 @@ import { BoundedMap, elementsOf, JsonEditor, own, ownString } from '@aepkit/util
 
 import type { Refused } from './contracts.js';
 import { callLog } from './errors.js';
-import type { Admission, EventLog } from './event-log.js';
+import type { Admission, CommittedBatch } from './event-log.js';
 import type { HubState } from './hub-state.js';
-
-const QUESTION = 'attention.requested';
-const MAX_QUESTIONS = 10_000;
-const MAX_TOTAL_CHARS = 16 * 1024 ** 2;
+import {
+  MAX_QUESTIONS,
+  MAX_TOTAL_CHARS,
+  OpenQuestions,
+  QUESTION,
+  toKey,
+} from './open-questions.js';
 
 const DENY_ONLY: Refused = {
   type: 'refused',
@@ -39,21 +43,16 @@ interface Original {
   readonly sender: string;
 }
 
-interface Entry {
-  readonly stored: WireEvent;
-  /** Only kept for a preview. */
-  readonly original: Original | undefined;
-}
-
 export class HiddenQuestions {
   /** Set by a server with previews: whether a caller can load a stored question's real text. */
   hasPreview: ((question: AepEvent, caller: Principal) => boolean) | undefined;
   readonly #hub: HubState;
-  /** A log may evict a question that's still open. */
-  readonly #altered = new BoundedMap<Entry>(MAX_QUESTIONS, { maxSize: MAX_TOTAL_CHARS });
+  readonly #open: OpenQuestions;
+  readonly #originals = new BoundedMap<Original>(MAX_QUESTIONS, { maxSize: MAX_TOTAL_CHARS });
 
   constructor(hub: HubState) {
     this.#hub = hub;
+    this.#open = new OpenQuestions(hub.options.events);
   }
 
   /** Returns the copies, with a mark on each question that hides a part of its original. */
@@ -66,7 +65,7 @@ export class HiddenQuestions {
     });
   }
 
-  /** Takes note of the questions that have just been stored as altered copies. */
+  /** Keeps the real text of the questions that have just been stored with a preview of ours. */
   remember(
     originals: readonly WireEvent[],
     copies: readonly WireEvent[],
@@ -80,29 +79,23 @@ export class HiddenQuestions {
       const { session, id, data } = original.event;
       const key = toKey(session, id);
       // Another source may reuse the id, to put harmless text in the place of the real one.
-      if (!isShownWhole(data) || isWhole(stored.event) || this.#altered.has(key)) continue;
-
+      if (!isShownWhole(data) || this.#originals.has(key)) continue;
+      if (shownIn(stored.event.data) !== 'preview') continue;
       const members = Object.entries(data ?? {}).filter(([name]) => isQuestionMember(name));
-      const real = { request: Object.fromEntries(members), sender };
-      const entry = {
-        stored,
-        original: shownIn(stored.event.data) === 'preview' ? real : undefined,
-      };
-      this.#altered.set(key, entry, stored.json.length + original.json.length);
+      const request = Object.fromEntries(members);
+      this.#originals.set(key, { request, sender }, original.json.length);
     }
-    this.forgetClosed(copies);
+    this.#forgetClosed(copies);
   }
 
-  forgetClosed(events: readonly WireEvent[]): void {
-    if (this.#altered.size === 0) return;
-    for (const { type, session, subject } of events.map(attributesOf)) {
-      if (REQUEST_ENDS.has(type)) this.#altered.delete(toKey(session, subject));
-    }
+  observe(batch: CommittedBatch): void {
+    this.#open.observe(batch);
+    this.#forgetClosed(batch.events);
   }
 
   /** Returns the real text of an open question that's marked as having a preview. */
   find(session: string, id: string): Original | undefined {
-    return this.#altered.get(toKey(session, id))?.original;
+    return this.#originals.get(toKey(session, id));
   }
 
   /**
@@ -114,17 +107,25 @@ export class HiddenQuestions {
     const { type, session = '', subject = '', data } = event;
     if (type !== 'control.attention.respond' || own(data?.answer, 'option') === 'deny') return;
 
-    const { options, redaction } = this.#hub;
-    const stored = await callLog(() => findOpenQuestions(options.events, session, subject));
-    const altered = this.#altered.get(toKey(session, subject))?.stored;
-    const questions = altered === undefined ? stored : [...stored, altered];
-    // Such a caller gets a `full` question through the pipeline.
-    const pipeline = caller.ceiling === 'redacted' ? redaction : undefined;
-    const seen = (await pipeline?.redactAll(questions, caller)) ?? questions;
-    const isBlind = seen.some(
-      ({ event: question }) => mayAllow(question, data?.answer) && !this.#canSee(question, caller),
-    );
-    return isBlind ? DENY_ONLY : undefined;
+    const open = await callLog(() => this.#open.find(session, subject));
+    const questions = open.filter((question) => mayAllow(question.event, data?.answer));
+    const copies = await this.#lowerFor(caller, questions);
+    return copies.every((copy) => this.#canSee(copy.event, caller)) ? undefined : DENY_ONLY;
+  }
+
+  async #lowerFor(caller: Principal, questions: readonly WireEvent[]): Promise<WireEvent[]> {
+    const { ceiling = 'full' } = caller;
+    const pipeline = ceiling === 'redacted' ? this.#hub.redaction : undefined;
+    if (pipeline !== undefined) return await pipeline.redactAll(questions, caller);
+    const copies = questions.map((question) => gateTrusted(question, ceiling));
+    return this.mark(questions, copies);
+  }
+
+  #forgetClosed(events: readonly WireEvent[]): void {
+    if (this.#originals.size === 0) return;
+    for (const { type, session, subject } of events.map(attributesOf)) {
+      if (REQUEST_ENDS.has(type)) this.#originals.delete(toKey(session, subject));
+    }
   }
 
   #canSee(question: AepEvent, caller: Principal): boolean {
@@ -184,28 +185,4 @@ function withMark({ event, json }: WireEvent, location: ShownIn): WireEvent {
   });
   const marked = editor.result();
   return seal({ json: marked, event: parseStored(marked) });
-}
-
-/**
- * An answer names no source, so several questions can have its id. A closed one is left to its
- * agent, which acknowledges a retry again and rejects anything else.
- */
-async function findOpenQuestions(log: EventLog, session: string, id: string): Promise<WireEvent[]> {
-  await log.shared?.sync();
-  const hint = { sessions: new Set([session]), typePrefixes: ['attention.'] };
-  const bySource = new Map<string, WireEvent>();
-  for await (const items of log.replay({ type: 'all' }, log.offset(), hint)) {
-    for (const item of items) {
-      if (item.type !== 'event') continue;
-      const event = attributesOf(item.wire);
-      if (event.session !== session) continue;
-      if (event.type === QUESTION && event.id === id) bySource.set(event.source, item.wire);
-      if (REQUEST_ENDS.has(event.type) && event.subject === id) bySource.delete(event.source);
-    }
-  }
-  return [...bySource.values()];
-}
-
-function toKey(session = '', id = ''): string {
-  return JSON.stringify([session, id]);
 }

@@ -2,7 +2,7 @@ import type { Principal } from '@aepkit/access';
 import { createId, parseEvent, type WireEvent } from '@aepkit/envelope';
 import { SHOWN_IN } from '@aepkit/taxonomy/internal';
 import { buildWire } from '@aepkit/testkit';
-import { expect, it } from 'vitest';
+import { expect, it, vi } from 'vitest';
 
 import {
   callbackSink,
@@ -143,11 +143,46 @@ it("a harmless question with the same id doesn't stand in for a hidden one", asy
 });
 
 it('with redaction at fan-out, only a caller who gets the copy is refused', async () => {
-  const { hub, ask, answer } = start();
+  const { hub, ask, emit, answer } = start(memoryLog({ buffer: 1 }));
   hub.redactWith({ at: 'fan-out', redact: hush });
   await ask({ prompt: 'Run hush?' });
+  await emit({ seq: 1 });
   await expect(answer(ALLOW, { ...EVERYTHING, ceiling: 'redacted' })).rejects.toThrow(REFUSAL);
   expect(await answer(ALLOW)).toBe(true);
+});
+
+it.each([
+  ['redacted', 'redacted', true],
+  ['full', 'redacted', false],
+  ['redacted', 'metadata', false],
+  ['metadata', 'metadata', true],
+  ['metadata', 'none', false],
+] as const)(
+  'a question at %s can be allowed with the ceiling %s: %s',
+  async (capture, ceiling, may) => {
+    const { ask, answer } = start();
+    await ask({}, { capture });
+    expect(await answer(ALLOW, { ...EVERYTHING, ceiling }).catch(() => false)).toBe(may);
+  },
+);
+
+it('the log is only searched for a question from before the start, and newest part first', async () => {
+  const events = memoryLog();
+  const replay = vi.spyOn(events, 'replay');
+  const first = startRedacting(events);
+  await first.emit({ session: 'earlier', seq: 0 });
+  await first.ask({ prompt: 'Run hush?' });
+  await expect(first.answer(ALLOW)).rejects.toThrow(REFUSAL);
+  await first.emit({ seq: 1 });
+  expect(replay).not.toHaveBeenCalled();
+
+  const offsets = [3, 2, 1];
+  const second = start({ ...events, findOffset: async () => offsets.shift()! });
+  await expect(second.answer(ALLOW)).rejects.toThrow(REFUSAL);
+  expect(replay.mock.calls).toMatchObject([
+    [{ offset: 2 }, 3, {}],
+    [{ offset: 1 }, 2, {}],
+  ]);
 });
 
 it('whoever has the preview may allow, and may retry once the question has closed', async () => {

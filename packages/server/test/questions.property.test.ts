@@ -17,7 +17,7 @@ const HONEST = ['rm', '-rf', './build', '/etc/hosts', '~/notes', '/root/a', '…
 const HIDDEN = [
   ...['/home/bob/a', '/home/index.html', '/Users/kim/a', `${HOME}berly`, `${HOME}.bak/a`],
   ...[`/var${HOME}/a`, '/mnt/c/Users/kim', String.raw`C:\Users\kim\a`, '/tmp/-home-kim-shop'],
-  ...['kim@example.com', 'API_TOKEN=a8Kq2LmZ9xTw4Rv7'],
+  ...[`db:${HOME}/a`, 'kim@example.com', 'API_TOKEN=a8Kq2LmZ9xTw4Rv7'],
 ];
 const word = fc.oneof(
   { arbitrary: fc.constantFrom(...HONEST), weight: 4 },

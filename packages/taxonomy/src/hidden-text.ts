@@ -5,10 +5,13 @@ import { isObject, own } from '@aepkit/utils';
 /** The members of an `attention.requested` that a person decides on. */
 export const QUESTION_MEMBERS = ['kind', 'prompt', 'options', 'fields'] as const;
 
-/** Not inside a longer path. In JSON text, a path can follow an escaped line break. */
-const PATH_START = String.raw`(?:(?<![\w.~/\\*})\]-])|(?<=\\[nrt]|file://))`;
-/** The folder's name ends here, unlike in `/home/kim.bak` or `/home/kim*`. */
-const PATH_END = String.raw`(?=[\s\\/"'\x60,;:)\]}<>|&、。，？]|[.?!]?$|[.?!][\s"])`;
+/**
+ * Not inside a longer path, or after `host:`, where `~` would be a home on that machine. In JSON
+ * text, a path can follow an escaped line break.
+ */
+const PATH_START = String.raw`(?:(?<![\w.~/\\*})\]-]|\w:)|(?<=\\[nrt]|file://))`;
+/** The folder's name ends here, unlike in `/home/kim.bak`, `/home/kim*` or `/home/kim\ 2`. */
+const PATH_END = String.raw`(?=\\+(?![\\ ])|[\s/"'\x60,;:)\]}<>|&、。，？]|[.?!]?$|[.?!][\s"])`;
 
 /**
  * Whether `shown` says anything other than `original`. The only harmless change is `~` for the

@@ -26,6 +26,9 @@ it.each([
   ['rm /var/home/kim/a', 'rm ~/a'],
   ['rm /Home/Kim/a', 'rm ~/a'],
   ['mv /home/kim/a /home/bob/a', 'mv ~/a ~/a'],
+  ['scp a db:/home/kim/a', 'scp a db:~/a'],
+  [String.raw`rm /home/kim\ 2/a`, String.raw`rm ~\ 2/a`],
+  [String.raw`"rm /home/kim\\ 2"`, String.raw`"rm ~\\ 2"`],
   ['pay 100', 'pay ***'],
 ])('any other change hides something: %s', (original, shown) => {
   expect(hidesText(original, shown, '/home/kim')).toBe(true);
