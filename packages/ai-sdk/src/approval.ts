@@ -50,9 +50,10 @@ export interface ApprovalOptions<
    * about one at a time, and none runs until all are decided. A call that needs approval is denied
    * at once if the endpoint has no WebSocket, and after 10 seconds if it's down.
    *
-   * It also covers the calls of a subagent that one of your tools starts. With its own `observe`,
-   * the subagent asks in its own session about a tool with the same name or `execute`, and one
-   * Allow is enough for both. Without, it asks in this turn, and is denied once that has ended.
+   * It also covers a subagent that one of your tools starts. With its own `observe`, the subagent
+   * asks in its own session, also about a tool with the same `execute` under another name, and one
+   * Allow is enough for both. Without, it asks in this turn, and is denied once that has ended. So
+   * if turns share a job queue, wrap each job in `AsyncResource.bind`, or it asks in the wrong one.
    *
    * Otherwise, only the objects in the SDK's `tools` are known, and that set has to be unfrozen if
    * they're frozen. If a tool calls another, it has to pass on the options that it got. Other calls

@@ -3,12 +3,13 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
 
 import { own } from '@aepkit/utils';
-import type { ToolSet } from 'ai';
+import type { Tool, ToolSet } from 'ai';
 
 import {
   type ApprovalOptions,
   type ApprovalRequest,
   judge,
+  mayHoldBack,
   type RequestedCall,
   type Verdict,
 } from './approval.js';
@@ -30,6 +31,11 @@ export interface NestedCall extends Omit<RequestedCall, 'toolName'> {
 }
 
 const running = new AsyncLocalStorage<Guard>();
+
+/** The app's own function behind each of our wrappers. */
+export const unwrapped: WeakMap<object, unknown> = new WeakMap();
+
+const unwrap = (execute: unknown): unknown => unwrapped.get(execute as object) ?? execute;
 
 /** Returns the guard of the turn whose tool has started the running code. */
 export function findRunningGuard(): Guard | undefined {
@@ -63,11 +69,15 @@ export class Guard {
    * @param isAllowed whether a person has already allowed it
    * @throws if it may not run
    */
-  async obeyParents(toolCall: RequestedCall, isAllowed: boolean): Promise<void> {
-    const tool = own(this.turn.tools, toolCall.toolName);
-    // With `recordInputs: false`, we couldn't show the call. Its tool's wrapper can.
-    if (tool === undefined) return;
+  async obeyParents(toolCall: RequestedCall | undefined, isAllowed: boolean): Promise<void> {
     const inherited = this.rules.filter((rules) => rules !== this.own);
+    const tool = own(this.turn.tools, toolCall?.toolName ?? '');
+    if (toolCall === undefined || tool === undefined) {
+      if (!inherited.some(({ options, tools }) => mayHoldBack(options, toolCall, tools))) return;
+      throw new Error(
+        "this call may need approval, but with recordInputs: false it can't be shown",
+      );
+    }
     const { verdict } = await judgeByAll(inherited, { ...toolCall, execute: own(tool, 'execute') });
     if (verdict.type === 'denied') throw toDenialError(verdict);
     if (verdict.type !== 'ask' || isAllowed) return;
@@ -81,22 +91,36 @@ interface Judgment {
   readonly toolCall: RequestedCall;
 }
 
-/** A tool counts as the same if it has the same name, or the same function under any name. */
 async function judgeByAll(all: readonly Rules[], call: NestedCall): Promise<Judgment> {
-  const { toolCallId, input, execute } = call;
+  const { toolCallId, input } = call;
   let strictest: Judgment | undefined;
-  for (const { options, tools, context } of all) {
-    for (const [toolName, tool] of Object.entries(tools ?? {})) {
-      if (toolName !== call.toolName && tool.execute !== execute) continue;
+  for (const rules of all) {
+    const tools = findTools(rules, call);
+    for (const toolName of Object.keys(tools)) {
       const toolCall = { toolCallId, toolName, input };
-      const verdict = await judge(options, { ...context, tools, toolCall });
+      const request = { ...rules.context, tools: { ...rules.tools, ...tools }, toolCall };
+      const verdict = await judge(rules.options, request);
       if (verdict.type === 'denied') return { verdict, toolCall };
       const isStricter = verdict.type === 'ask' && strictest?.verdict.type !== 'ask';
       if (strictest === undefined || isStricter) strictest = { verdict, toolCall };
     }
   }
-  const toolCall = { toolCallId, toolName: call.toolName ?? '', input };
+  const toolCall = { toolCallId, toolName: '', input };
   return strictest ?? { verdict: { type: 'not-applicable' }, toolCall };
+}
+
+/**
+ * Returns the tools to judge a call as: those with its name or its function. If a turn has none
+ * with its name, `ask: true` and a function apply all the same.
+ */
+function findTools({ tools = {} }: Rules, { toolName, execute }: NestedCall): ToolSet {
+  const same = Object.entries(tools).filter(
+    ([name, tool]) => name === toolName || unwrap(tool.execute) === unwrap(execute),
+  );
+  return {
+    ...(toolName !== undefined && { [toolName]: { execute } as Tool }),
+    ...Object.fromEntries(same),
+  };
 }
 
 export function toDenialError({ reason }: { readonly reason?: string | undefined }): Error {

@@ -10,12 +10,18 @@ import {
   type LocalCaller,
   mayHoldBack,
 } from './approval.js';
-import { findRunningGuard, type Guard, type NestedCall, toDenialError } from './guard.js';
+import {
+  findRunningGuard,
+  type Guard,
+  type NestedCall,
+  toDenialError,
+  unwrapped,
+} from './guard.js';
 
 type Execute = (input: unknown, options: ToolExecutionOptions<unknown>) => unknown;
 type OnInput = (options: ToolExecutionOptions<unknown>) => unknown;
 
-const wrapped = new WeakSet<LocalCaller | Execute | OnInput>();
+const wrapped = new WeakSet<LocalCaller | OnInput>();
 /** The SDK binds a caller anew for each step, so a bound tool belongs to one turn. */
 const boundTools = new WeakSet<object>();
 /** By bound tool, and by the `messages` that a step's tools get. */
@@ -88,7 +94,7 @@ function copyGuarded(toolName: string, tool: Tool, findGuard: () => Guard | unde
     const guard = findGuard();
     return guard === undefined
       ? run(input, options)
-      : runGuarded(guard, { toolName, execute: tool.execute }, run, input, options);
+      : lastOutput(runGuarded(guard, { toolName, execute: tool.execute }, run, input, options));
   };
   // A sandbox refuses such a tool, since it can't ask. We can.
   const get = () => (findGuard() === undefined ? own(tool, 'needsApproval') : undefined);
@@ -97,7 +103,7 @@ function copyGuarded(toolName: string, tool: Tool, findGuard: () => Guard | unde
 
 /** Covers a tool that a subagent has too, or that another calls with the options that it got. */
 function wrapExecute(tool: Tool): void {
-  if (tool.execute === undefined || wrapped.has(tool.execute)) return;
+  if (tool.execute === undefined || unwrapped.has(tool.execute)) return;
   // Unlike a new function, a proxy leaves the spies in an app's tests intact.
   const execute: Execute = new Proxy(tool.execute as Execute, {
     apply(target, self: unknown, args: Parameters<Execute>): unknown {
@@ -105,24 +111,28 @@ function wrapExecute(tool: Tool): void {
       const run: Execute = (...given) => Reflect.apply(target, self, given);
       const messages = own(options, 'messages') as object | undefined;
       const guard = messages && (guards.get(messages) ?? findRunningGuard());
-      if (guard === undefined) return run(...args);
+      if (messages === undefined || guard === undefined) return run(...args);
 
       options.abortSignal?.throwIfAborted();
-      return guard.turn.isRunning({ toolCallId: options.toolCallId, input }, execute)
-        ? run(...args)
-        : runGuarded(guard, { execute }, run, input, options);
+      if (guard.turn.isRunning({ toolCallId: options.toolCallId, input }, execute))
+        return run(...args);
+      const outputs = runGuarded(guard, { execute }, run, input, options);
+      // A subagent's SDK shows a tool's progress, but a calling tool expects a promise.
+      const isStreamed =
+        !guards.has(messages) && target.constructor.name === 'AsyncGeneratorFunction';
+      return isStreamed ? outputs : lastOutput(outputs);
     },
   });
-  wrapped.add(execute);
+  unwrapped.set(execute, tool.execute);
   Reflect.set(tool, 'execute', execute);
 }
 
-async function runGuarded(
+async function* runGuarded(
   guard: Guard,
   tool: Pick<NestedCall, 'toolName' | 'execute'>,
   run: Execute,
   ...args: Parameters<Execute>
-): Promise<unknown> {
+): AsyncGenerator {
   const { turn } = guard;
   const [input, { toolCallId, abortSignal, messages }] = args;
   const execute = () => lastOutput(run(...args));
@@ -130,19 +140,24 @@ async function runGuarded(
   // A subagent may outlive the turn, and its harmless calls aren't the turn's to report.
   const isDelegated = tool.toolName === undefined && guards.get(messages) !== guard;
   const isHarmless = verdict.type !== 'ask' && verdict.type !== 'denied';
-  if (isHarmless && (isDelegated || toolCall.toolName === '')) return await execute();
+  if (isHarmless && (isDelegated || toolCall.toolName === ''))
+    return yield* toOutputs(run(...args));
 
   if (verdict.type === 'denied') turn.deny(toolCall);
   const status =
     verdict.type === 'ask' ? await turn.ask(toolCall, verdict.question, abortSignal) : verdict;
   if (status.type === 'denied') throw toDenialError(status);
-  return await turn.runNested(toolCall, tool.execute, execute, abortSignal);
+  yield await turn.runNested(toolCall, tool.execute, execute, abortSignal);
 }
 
 /** A tool that streams its progress ends with its result. */
+async function* toOutputs(output: unknown): AsyncGenerator {
+  if (Symbol.asyncIterator in Object(output)) yield* output as AsyncIterable<unknown>;
+  else yield await output;
+}
+
 async function lastOutput(output: unknown): Promise<unknown> {
-  if (!(Symbol.asyncIterator in Object(output))) return await output;
   let last: unknown;
-  for await (last of output as AsyncIterable<unknown>);
+  for await (last of toOutputs(output));
   return last;
 }

@@ -1,4 +1,4 @@
-import { type Tool, tool, type ToolSet } from 'ai';
+import { streamText, type Tool, tool, type ToolSet } from 'ai';
 import { describe, expect, it, vi } from 'vitest';
 import { z } from 'zod';
 
@@ -16,6 +16,7 @@ import {
 } from './support.js';
 
 const ask = ['refund'];
+const shared = () => 'refunded';
 
 describe.each(FUNCTIONS)('%s', (_, generate) => {
   /** A model whose tool `billing` starts a subagent, which calls `refund`. */
@@ -86,6 +87,7 @@ describe.each(FUNCTIONS)('%s', (_, generate) => {
 
   it.each([
     ['another name', ({ refund }: ToolSet) => ({ pay: refund! }), 'pay'],
+    ['the same function', () => ({ pay: tool({ inputSchema, execute: shared }) }), 'pay'],
     ['its own object', () => ({ refund: tool({ inputSchema, execute: () => 1 }) }), 'refund'],
   ])('an observed subagent asks about a tool with %s', async (_, toTools, name) => {
     const { emitter, session, find, respond } = await openSession();
@@ -95,9 +97,57 @@ describe.each(FUNCTIONS)('%s', (_, generate) => {
       tools: toTools(tools),
       ...observe({ emitter }),
     }));
+    settings.tools.refund.execute = shared;
     const result = generate({ ...settings, ...observe({ session, ask }) });
     expect(await respond(await find('attention.requested'), 'deny')).toBe(true);
     await result;
+  });
+
+  it("a parent's function also judges a tool that only an observed subagent has", async () => {
+    const { emitter, session, find, respond } = await openSession();
+    const { spy, settings } = delegating(() => observe({ emitter }));
+    const observed = observe({ session, ask: ({ toolName }) => toolName === 'refund' });
+    const tools = { billing: settings.tools.billing };
+    const result = generate({ ...settings, tools, ...observed });
+    await respond(await find('attention.requested'), 'deny');
+    await result;
+    expect(spy).not.toHaveBeenCalled();
+  });
+
+  it.each([
+    [ask, 0],
+    [[], 1],
+  ])("a subagent that records no inputs obeys the parent's ask of %j", async (ask, calls) => {
+    const { emitter, session } = await openSession();
+    const own = refunding();
+    const { settings } = delegating(() => {
+      const telemetry = { ...observe({ emitter }).telemetry, recordInputs: false };
+      return { tools: own.settings.tools, telemetry };
+    });
+    await generate({ ...settings, ...observe({ session, ask }) });
+    expect(own.spy).toHaveBeenCalledTimes(calls);
+  });
+
+  it("a subagent still gets a harmless tool's progress", async () => {
+    const { session } = await openSession();
+    const outputs: unknown[] = [];
+    const refund = tool({
+      inputSchema,
+      async *execute() {
+        yield* ['searching', 'found'];
+      },
+    });
+    const { start, settings } = delegating();
+    start.mockImplementation(async () => {
+      const { model } = refunding().settings;
+      for await (const part of streamText({ model, tools: { refund }, prompt: 'Go' }).stream) {
+        if (part.type === 'tool-result') outputs.push(part.output);
+      }
+      return '';
+    });
+    const tools = { ...settings.tools, refund };
+    await generate({ ...settings, tools, ...observe({ session, ask: () => false }) });
+    expect(outputs).toEqual(['searching', 'found', 'found']);
   });
 
   it.each([
