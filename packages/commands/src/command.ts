@@ -205,7 +205,7 @@ export function filterCommand(name: string, urlHelp: string = URL_FLAG[1]) {
     )
     .option(
       '--session <session>',
-      'Only this session, or all under a prefix such as cust-7/. With a monitor, the first four characters of an id are enough (repeatable)',
+      'Only this session, or all under a prefix such as cust-7/. With a monitor, the first four characters of a UUID are enough (repeatable)',
       collect,
     )
     .option('--agent <agent>', 'Only this agent, by name (repeatable)', collect)

@@ -4,7 +4,8 @@ export interface FlushOptions {
   /**
    * How long to wait in milliseconds, or `Infinity`. After that, `close` gives up on the Events
    * that are left. `flush` leaves them to be sent, but they no longer hold up the exit: a request
-   * is then retried later if it takes over a second, and twice as long as the one before.
+   * that takes over a second, and twice as long as the one before, is then aborted and retried. Its
+   * Events may arrive twice, with the same ids.
    *
    * @defaultValue 5_000 for `flush`. `close` waits until 5 seconds pass without progress, or the
    * endpoint refuses the token or asks for a longer pause

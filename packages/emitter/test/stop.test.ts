@@ -203,7 +203,7 @@ it('sessions with the same prefix are different sessions', async () => {
   const { emitter } = await agent();
   const first = await emitter.session({ prefix: 'chat-1' });
   first.end();
-  const second = await emitter.session({ prefix: 'chat-1' });
+  const second = await emitter.session({ prefix: 'chat-1/' });
   expect([second.ended, second.name]).toEqual([false, expect.stringMatching(/^chat-1\/\w{26}$/)]);
   for (const prefix of ['', 'x'.repeat(500), 7.5]) {
     await expect(emitter.session({ prefix })).rejects.toMatchObject({ code: 'invalid-identifier' });

@@ -272,16 +272,16 @@ function checkIsFile(stats: Stats, path: string): void {
  * can't be trusted, or `not-utf8`
  */
 export async function readPrivateFile(path: string, maxBytes?: number): Promise<string> {
-  return readPrivateFileSync(path, maxBytes);
+  return decodeTextFile(await readPrivateBytes(path, maxBytes), path);
 }
 
 /** Like {@link readPrivateFile}, for a process whose event loop has stopped. */
 export function readPrivateFileSync(path: string, maxBytes: number = MAX_SECRET_BYTES): string {
-  return decodeTextFile(readGuardedFile(path, maxBytes, isPrivate), path);
+  return decodeTextFile(readGuardedFileSync(path, maxBytes, isPrivate), path);
 }
 
 /** Like {@link readPrivateFile}, but doesn't decode. */
-export async function readPrivateBytes(
+export function readPrivateBytes(
   path: string,
   maxBytes: number = MAX_SECRET_BYTES,
 ): Promise<Uint8Array> {
@@ -296,7 +296,7 @@ export async function readPrivateBytes(
 export async function readSecretFile(path: string): Promise<string> {
   const isSharedByRoot = ({ mode, uid }: Stats): boolean => uid === 0 && (mode & 0o037) === 0;
   const isGuarded = (stats: Stats): boolean => isPrivate(stats) || isSharedByRoot(stats);
-  return decodeTextFile(readGuardedFile(path, MAX_SECRET_BYTES, isGuarded), path);
+  return decodeTextFile(await readGuardedFile(path, MAX_SECRET_BYTES, isGuarded), path);
 }
 
 /**
@@ -304,11 +304,14 @@ export async function readSecretFile(path: string): Promise<string> {
  * which lines are gone, and grant nothing by what it returns.
  */
 export async function readExposedFile(path: string): Promise<string> {
-  return readGuardedFile(path, MAX_SECRET_BYTES, () => true).toString();
+  return (await readGuardedFile(path, MAX_SECRET_BYTES, () => true)).toString();
 }
 
-// eslint-disable-next-line @typescript-eslint/require-await -- see the first comment below
-function readGuardedFile(
+function readGuardedFile(...args: Parameters<typeof readGuardedFileSync>): Promise<Buffer> {
+  return new Promise((resolve) => resolve(readGuardedFileSync(...args)));
+}
+
+function readGuardedFileSync(
   path: string,
   maxBytes: number,
   isGuarded: (stats: Stats) => boolean,

@@ -103,10 +103,6 @@ async function deleteSessions(
       'name the sessions to delete, or use --project, --folder, --agent, --since or --before, but not both',
     );
   }
-  // An unset variable in a script would otherwise mean the current folder.
-  if (project === '' || folder === '') {
-    throw new UsageError(`--${folder === '' ? 'folder' : 'project'} must not be empty`);
-  }
   if (ids.some((id) => prefixRoot(id) === '')) throw new UsageError('a name must not be empty');
 
   const endpoint = await findEndpoint(context, flags);
