@@ -12,7 +12,7 @@ export interface Upstream {
   /** The base URL, with a trailing slash. */
   readonly url: string;
   readonly token: string | undefined;
-  /** Set if `token` is a local key: the URL that proved it, since `localhost` can lead elsewhere. */
+  /** Set if `token` is a local key: the URL that proved it, as `localhost` can lead elsewhere. */
   readonly provenUrl?: string;
 }
 

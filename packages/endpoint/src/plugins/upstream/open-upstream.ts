@@ -83,7 +83,7 @@ export const RETRY_MS = { minBackoffMs: 250, maxBackoffMs: 15_000 } as const;
 /** A subscription to an upstream, which reconnects automatically. */
 export interface UpstreamStream {
   readonly subscription: Subscription;
-  /** Rejects if the connection lacks the current local key, as when its server was just starting. */
+  /** Rejects if the connection lacks the current local key, as when its server was starting. */
   readonly checkToken: () => Promise<void>;
   readonly close: () => Promise<void>;
 }

@@ -1,3 +1,5 @@
+import '@aepkit/testkit/home-guard';
+
 import { expect, it, onTestFinished, vi } from 'vitest';
 
 import { SILENT_LOGGER } from '../../../src/internal.js';

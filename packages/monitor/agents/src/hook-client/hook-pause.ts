@@ -27,9 +27,15 @@ export async function waitAtPausePoint(
     const { findPauseMs, findRefusal } = await loadSlowPath();
     const refusal = await findRefusal(agent, hook);
     const wait = { approvalWaitMs: await findPauseMs(agent), retryWindowMs: RESTART_WINDOW_MS };
-    const call = { agent, target, ...wait, onPending: () => void (fallback = refusal) };
+    const onPending = (): void => {
+      fallback = refusal;
+    };
     const request = { type: TICKET_TYPE, body: Buffer.from(ticket) } as const;
-    const body = await waitForDecision(call, request, TICKET_TIMEOUT_MS);
+    const body = await waitForDecision(
+      { agent, target, ...wait, onPending },
+      request,
+      TICKET_TIMEOUT_MS,
+    );
     return parseBoundedJson(body) as unknown as PauseResponse;
   } catch (error) {
     report(error);

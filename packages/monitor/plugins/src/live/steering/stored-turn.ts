@@ -1,4 +1,4 @@
-// Reads how the previous monitor left a turn. An upgrade rebuilds the summaries, so this uses Events.
+// Reads how the previous monitor left a turn. It uses Events, as an upgrade rebuilds summaries.
 import { OWNER } from '@aepkit/access';
 import { type HookAdapter, STEERING } from '@aepkit/adapters/kit';
 import type { AepEvent } from '@aepkit/envelope';
@@ -42,11 +42,11 @@ export async function readStoredTurn(
     'attention.requested',
     ({ id, data }) => open.some((each) => each.id === id) && isPauseRequest(data),
   );
-  const isPaused = (command ?? asked) !== undefined || phase === 'paused';
-  if (!isPaused && phase === undefined) return undefined;
+  const isPaused = phase === 'paused' || [command, asked].some(Boolean);
+  if (!isPaused) return phase === undefined ? undefined : createTurn(name, run);
   return {
     ...createTurn(name, run, asked && toPauseRequest(asked)),
-    phase: isPaused ? 'pausing' : 'working',
+    phase: 'pausing',
     cause: command && { id: command.id, by: command.agent },
     requestId: asked?.id,
   };

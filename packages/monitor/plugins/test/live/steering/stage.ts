@@ -188,7 +188,7 @@ export function createStage() {
       onTestFinished(() => started.close());
       return (endpoint = started);
     },
-    /** Starts the next monitor. After a crash, the previous one gets no chance to store anything. */
+    /** Starts the next monitor. After a crash, the previous one has stored nothing more. */
     async restart(how: 'crash' | 'stop') {
       const names = live.list();
       world.isDiskFull = how === 'crash';
