@@ -6,7 +6,18 @@ import { describe, expect, it } from 'vitest';
 import { z } from 'zod';
 
 import { observe } from '../src/index.js';
-import { call, FUNCTIONS, inputSchema, mockModel, openSession, text, until } from './support.js';
+import {
+  call,
+  FUNCTIONS,
+  inputSchema,
+  isSdkBefore,
+  mockModel,
+  openSession,
+  text,
+  until,
+} from './support.js';
+
+const LACKS_ASYNC_TOOLS = isSdkBefore('7.1.17');
 
 /** Like Anthropic's tool of that name, it has the SDK run `refund` in the background. */
 const wait = {
@@ -43,7 +54,7 @@ function refundingSlowly(...responses: ReturnType<typeof call>[][]) {
   return { ran, finish, settings: { model, tools } };
 }
 
-describe.each(FUNCTIONS)('%s', (_, generate) => {
+describe.skipIf(LACKS_ASYNC_TOOLS).each(FUNCTIONS)('%s', (_, generate) => {
   it.each([
     { ask: ['refund'], recordOutputs: true },
     { ask: ['refund'], recordOutputs: false },
@@ -119,67 +130,74 @@ describe.each(FUNCTIONS)('%s', (_, generate) => {
   });
 });
 
-describe.each(FUNCTIONS)('%s, while an allowed async call is running', (_, generate) => {
-  /** Resolves once the model is working on its next response. */
-  async function startRefund() {
-    const clock = fakeClock();
-    const opened = await openSession();
-    const { finish, settings } = refundingSlowly([refund(1)]);
-    const response = withResolvers<never>();
-    const respond = () => response.promise;
-    const model = new MockLanguageModelV4({ doGenerate: respond, doStream: respond });
-    const prepareStep = ({ stepNumber }: { stepNumber: number }) =>
-      stepNumber > 0 ? { model } : {};
-    const app = new AbortController();
-    const observed = observe({ session: opened.session, ask: ['refund'], abortSignal: app.signal });
-    const more: object = { prepareStep };
-    const settled = generate({ ...settings, ...observed, ...more }).catch(() => undefined);
-    const request = await opened.find('attention.requested');
-    await opened.respond(request, 'allow');
-    await until(() => model.doGenerateCalls.length + model.doStreamCalls.length > 0);
-    const ends = async () =>
-      (await opened.types()).filter((type) => /\.(completed|failed|cancelled)$/.test(type));
-    async function stop() {
-      await opened.stop(request);
-      await settled;
+describe.skipIf(LACKS_ASYNC_TOOLS).each(FUNCTIONS)(
+  '%s, while an allowed async call is running',
+  (_, generate) => {
+    /** Resolves once the model is working on its next response. */
+    async function startRefund() {
+      const clock = fakeClock();
+      const opened = await openSession();
+      const { finish, settings } = refundingSlowly([refund(1)]);
+      const response = withResolvers<never>();
+      const respond = () => response.promise;
+      const model = new MockLanguageModelV4({ doGenerate: respond, doStream: respond });
+      const prepareStep = ({ stepNumber }: { stepNumber: number }) =>
+        stepNumber > 0 ? { model } : {};
+      const app = new AbortController();
+      const observed = observe({
+        session: opened.session,
+        ask: ['refund'],
+        abortSignal: app.signal,
+      });
+      const more: object = { prepareStep };
+      const settled = generate({ ...settings, ...observed, ...more }).catch(() => undefined);
+      const request = await opened.find('attention.requested');
+      await opened.respond(request, 'allow');
+      await until(() => model.doGenerateCalls.length + model.doStreamCalls.length > 0);
+      const ends = async () =>
+        (await opened.types()).filter((type) => /\.(completed|failed|cancelled)$/.test(type));
+      async function stop() {
+        await opened.stop(request);
+        await settled;
+      }
+      return { ...opened, app, clock, ends, finish, observed, response, settled, stop };
     }
-    return { ...opened, app, clock, ends, finish, observed, response, settled, stop };
-  }
 
-  it('a stopped turn reports the outcome if it comes within five seconds', async () => {
-    const { clock, ends, finish, observed, stop } = await startRefund();
-    await stop();
-    const flushed = observed.flush().then(ends);
-    await clock.advance(4000);
-    await finish(1);
-    expect(await flushed).toEqual(['tool.completed', 'run.cancelled']);
-  });
+    it('a stopped turn reports the outcome if it comes within five seconds', async () => {
+      const { clock, ends, finish, observed, stop } = await startRefund();
+      await stop();
+      const flushed = observed.flush().then(ends);
+      await clock.advance(4000);
+      await finish(1);
+      expect(await flushed).toEqual(['tool.completed', 'run.cancelled']);
+    });
 
-  it('a stopped turn ends after five seconds without it', async () => {
-    const { clock, ends, stop } = await startRefund();
-    await stop();
-    await clock.advance(5000);
-    expect(await ends()).toEqual(['run.cancelled']);
-  });
+    it('a stopped turn ends after five seconds without it', async () => {
+      const { clock, ends, stop } = await startRefund();
+      await stop();
+      await clock.advance(5000);
+      expect(await ends()).toEqual(['run.cancelled']);
+    });
 
-  it("a shutdown doesn't wait for it, even after a stop", async () => {
-    const { emitter, ends, stop } = await startRefund();
-    await stop();
-    await emitter.close();
-    expect(await ends()).toEqual(['run.cancelled']);
-  });
+    it("a shutdown doesn't wait for it, even after a stop", async () => {
+      const { emitter, ends, stop } = await startRefund();
+      await stop();
+      await emitter.close();
+      expect(await ends()).toEqual(['run.cancelled']);
+    });
 
-  it("a model's failure doesn't wait for it", async () => {
-    const { ends, response, settled } = await startRefund();
-    response.reject(new Error('overloaded'));
-    await settled;
-    expect(await ends()).toEqual(['run.failed']);
-  });
+    it("a model's failure doesn't wait for it", async () => {
+      const { ends, response, settled } = await startRefund();
+      response.reject(new Error('overloaded'));
+      await settled;
+      expect(await ends()).toEqual(['run.failed']);
+    });
 
-  it("a timeout doesn't wait for it", async () => {
-    const { app, ends, settled } = await startRefund();
-    app.abort(new DOMException('too slow', 'TimeoutError'));
-    await settled;
-    expect(await ends()).toEqual(['run.failed']);
-  });
-});
+    it("a timeout doesn't wait for it", async () => {
+      const { app, ends, settled } = await startRefund();
+      app.abort(new DOMException('too slow', 'TimeoutError'));
+      await settled;
+      expect(await ends()).toEqual(['run.failed']);
+    });
+  },
+);

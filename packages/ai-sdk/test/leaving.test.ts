@@ -4,7 +4,19 @@ import { MockLanguageModelV4 } from 'ai/test';
 import { expect, it, vi } from 'vitest';
 
 import { observe, type ObserveOptions } from '../src/index.js';
-import { call, mockModel, openSession, refunding, text, typingModel, until } from './support.js';
+import {
+  call,
+  isSdkBefore,
+  mockModel,
+  openSession,
+  refunding,
+  text,
+  typingModel,
+  until,
+} from './support.js';
+
+/** An older SDK doesn't cancel a stream with its last reader. */
+const KEEPS_STREAMS = isSdkBefore('7.1.25');
 
 type Settings = Partial<Parameters<typeof streamText>[0]>;
 
@@ -64,7 +76,7 @@ it('a turn finishes if its last retry succeeds', async () => {
   expect((await end()).type).toBe('run.finished');
 });
 
-it('a reader that leaves in mid-answer cancels the turn', async () => {
+it.skipIf(KEEPS_STREAMS)('a reader that leaves in mid-answer cancels the turn', async () => {
   const { model, write } = typingModel();
   write('Hello');
   const { leave, end } = await readUntil('text-delta', { model });
@@ -72,7 +84,7 @@ it('a reader that leaves in mid-answer cancels the turn', async () => {
   expect((await end()).type).toBe('run.cancelled');
 });
 
-it('a reader that leaves during a tool lets it finish', async () => {
+it.skipIf(KEEPS_STREAMS)('a reader that leaves during a tool lets it finish', async () => {
   const result = Promise.withResolvers<string>();
   const { spy, settings } = refunding(() => result.promise);
   const { leave, end, observed, types } = await readUntil('tool-call', settings);
@@ -85,7 +97,7 @@ it('a reader that leaves during a tool lets it finish', async () => {
   expect(await types('tool.')).toEqual(['tool.requested', 'tool.completed']);
 });
 
-it('once the reader has left, an Allow runs nothing', async () => {
+it.skipIf(KEEPS_STREAMS)('once the reader has left, an Allow runs nothing', async () => {
   const { spy, settings } = refunding();
   const { leave, end, find, respond } = await readUntil('tool-call', settings, { ask: ['refund'] });
   const request = await find('attention.requested');

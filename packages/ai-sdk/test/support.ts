@@ -20,6 +20,7 @@ import {
   ToolLoopAgent,
   type ToolSet,
 } from 'ai';
+import sdk from 'ai/package.json' with { type: 'json' };
 import { MockLanguageModelV4 } from 'ai/test';
 import { expect, onTestFinished, vi } from 'vitest';
 import { z } from 'zod';
@@ -33,6 +34,10 @@ type Part = Extract<
   Generated['content'][number],
   { type: 'text' | 'reasoning' | 'tool-call' | 'tool-result' | 'tool-approval-request' }
 >;
+
+/** A weekly job also runs these tests with the oldest SDK that we allow. */
+export const isSdkBefore = (version: string) =>
+  sdk.version.localeCompare(version, 'en', { numeric: true }) < 0;
 
 const usage = {
   inputTokens: { total: 100, noCache: 30, cacheRead: 60, cacheWrite: 10 },

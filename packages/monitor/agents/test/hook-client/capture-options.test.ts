@@ -40,7 +40,8 @@ describe('settings of capture', () => {
       'redact-env': ['SECOND'],
       'redact-pii': false,
     };
-    const { redactor, ...levels } = captureOptions(agent, monitor);
+    const { redactor, home, ...levels } = captureOptions(agent, monitor);
+    expect(home).toBe(process.env.HOME);
     expect(levels).toEqual({ ceiling: 'metadata', ceilings: { run: 'none', tool: 'redacted' } });
     expect(redactor?.text('first-value second-value ada@example.org')).not.toMatch(/value|ada/);
   });

@@ -30,7 +30,8 @@ it.for([{ 'capture-category': ['tool=all'] }, { hold: ['soon'] }])(
 it('a variable in redact-env that is not set is reported', async () => {
   const { logger, messages } = watchLogger();
   await using _ = await startLive({ 'redact-env': ['AEPKIT_NOT_SET', 'PATH'] }, { logger });
-  expect(messages.map(([, info]) => info)).toEqual([{ variable: 'AEPKIT_NOT_SET' }]);
+  expect(JSON.stringify(messages)).toMatch(/item 1 of redact-env/);
+  expect(messages).toHaveLength(1);
 });
 
 it('a hook call can lower its capture level, but never raise it', async () => {
