@@ -34,12 +34,12 @@ export function findFlagProblem(
  */
 export function findSplitSecret(args: readonly string[]): string | undefined {
   const end = args.includes('--') ? args.indexOf('--') : args.length;
-  const flag = args
-    .slice(0, end)
-    .find(
-      (arg, at) =>
-        /^--redact-[a-z]+$/.test(arg) &&
-        [1, 2].every((step) => /^[^-]/.test(args[at + step] ?? '')),
-    );
-  return flag && `${flag} is followed by several words, but takes one value`;
+  for (const [at, arg] of args.slice(0, end).entries()) {
+    const [, flag, sign] = /^(--redact-[a-z]+)(=|$)/.exec(arg) ?? [];
+    const steps = sign === '=' ? [1] : [1, 2];
+    if (flag !== undefined && steps.every((step) => /^[^-]/.test(args[at + step] ?? ''))) {
+      return `${flag} is followed by several words, but takes one value`;
+    }
+  }
+  return undefined;
 }

@@ -15,7 +15,13 @@ const PEM_MARKER = /^-{4,5} ?(?:BEGIN|END) [A-Z\d ]+-{4,5}$/;
 const QUOTED = /^(["'])(?!.*\1[\s,;:=])(?<secret>.+)\1$/;
 /** Signs of a name, a comment, a list or a copy from a web page. Base64 only ends in `=`. */
 const MORE_THAN_A_SECRET = /[\s"'`“”‘’,;\p{Cc}\p{Cf}]|=[^=]|^[[{<].*[\]}>]$/u;
-const UNEXPANDED_VARIABLE = /^(?:\$[A-Z_]+|\$\{\w+\}|%[A-Z_]+%)$/;
+/** What `echo` leaves of a line break or a tab, unless it's told to expand them. */
+const ESCAPED_BREAK = /\\[nrt]/;
+const CREDENTIAL = /(?:passw(?:or)?d|passphrase|pwd|secret|token|apikey|(?<![a-z])(?:pass|key))$/i;
+/** In `user:pass` and in a URL, what precedes the colon is part of the secret. */
+const NAME_AND_VALUE = /^(?<name>[\w.-]+):(?!\/\/)(?<value>.+)/;
+const EXPANSION = /^\$(?:\{.+\}|\(.+\)|env:\w+)$/i;
+const VARIABLE = /^(?:\$|%(?=.*%$))(?<name>[A-Za-z_]\w*)%?$/;
 
 /** Secrets that someone has listed. */
 export interface SecretList {
@@ -77,9 +83,23 @@ export function findLengthProblem(secret: string): string | undefined {
 
 function findDoubt(line: string): string | undefined {
   const advice = 'List only the secret. If all of the line is one, put it in quotes';
-  if (UNEXPANDED_VARIABLE.test(line)) return `looks like the name of a variable. ${advice}`;
-  if (QUOTED.test(line) || !MORE_THAN_A_SECRET.test(line)) return undefined;
+  if (isUnexpandedVariable(line)) return `looks like the name of a variable. ${advice}`;
+  const hasMore =
+    MORE_THAN_A_SECRET.test(line) || ESCAPED_BREAK.test(line) || dropCredentialName(line) !== line;
+  if (QUOTED.test(line) || !hasMore) return undefined;
   return `may hold more than a secret, such as a name or a comment. ${advice}`;
+}
+
+/** A password may start with `$` too, so the rest must be spelled as variables are. */
+function isUnexpandedVariable(line: string): boolean {
+  const name = VARIABLE.exec(line)?.groups?.name;
+  if (name === undefined) return EXPANSION.test(line);
+  return name === name.toUpperCase() || name.includes('_') || CREDENTIAL.test(name);
+}
+
+function dropCredentialName(text: string): string {
+  const { name = '', value = '' } = NAME_AND_VALUE.exec(text)?.groups ?? {};
+  return CREDENTIAL.test(name) ? value : text;
 }
 
 const INVISIBLE = /\p{Cf}/gu;
@@ -101,7 +121,8 @@ function guessValues(line: string): string[] {
   const quoted = [...visible.matchAll(IN_QUOTES)].flatMap(([, value = '', colon]) =>
     colon === undefined ? value : [],
   );
-  const items = [text, ...text.split(/[,;\t]/)].map(strip);
+  const parts = text.split(ESCAPED_BREAK).flatMap((part) => [part, ...part.split(/[,;\t]/)]);
+  const items = [text, ...parts].map(strip).flatMap((item) => [item, dropCredentialName(item)]);
   const words = items.flatMap((item) => item.split(/\s/)).filter((word) => NOT_A_WORD.test(word));
   return [...quoted, ...items, ...words.map(strip)].filter((value) => !SWITCH.test(value));
 }

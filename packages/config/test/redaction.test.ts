@@ -74,6 +74,11 @@ it.each([
   '`blue-horse`',
   'blue-horse\u200b',
   'Server=db;Password=blue-horse;',
+  String.raw`gray-wolf\nblue-horse`,
+  String.raw`blue-horse\tgray-wolf`,
+  String.raw`blue-horse\r\n`,
+  'password:blue-horse',
+  'API_KEY:blue-horse',
 ])('the line %j is reported without being quoted, and accepted in quotes', async (line) => {
   const { secrets, problems } = await readList(`first\n${line}\nlast`);
   expect(problems).toEqual([expect.stringMatching(/^(?!.*horse)line 2 /)]);
@@ -92,6 +97,24 @@ it.each([
   const { secrets, problems } = await readList(line);
   expect(problems).toHaveLength(1);
   expect(secrets.filter((secret) => !secret.startsWith(line.slice(0, -1)))).toEqual(guesses);
+});
+
+it.each(['$S3_KEY', '%S3_KEY%', '$db_password', '$env:DB_PASSWORD', '${DB_PASSWORD:-x}'])(
+  'the line %s is taken for a variable, unless it is in quotes',
+  async (line) => {
+    await expect(read(line)).rejects.toThrow('the name of a variable');
+    expect(await read(`'${line}'`)).toEqual([line]);
+  },
+);
+
+it.each([
+  '$2b$12$R9h/cIPz0gi.URNNX3kh2O',
+  '$unshine42',
+  'user:pass',
+  'monkey:bars',
+  'secret://a/b',
+])('the secret %s is taken for neither a variable nor a name', async (secret) => {
+  expect(await read(secret)).toEqual([secret]);
 });
 
 it('comments and the markers of a PEM block are no secrets', async () => {
@@ -115,6 +138,7 @@ it.each([
   { 'redact-env': ['DB_PASSWORD=blue-horse'] },
   { 'redact-env': ['JBSWY3DPHORSE'] },
   { 'redact-prefix': ['acme_7Gw2ZtK9horse'] },
+  { 'redact-prefix': ['blueHorse77'] },
   { 'redact-pattern': ['blue(horse'] },
   { 'redact-file': 'blue-horse' },
 ])('%j is refused without being quoted', (given) => {
@@ -131,7 +155,7 @@ it('redact-env takes any variable that is set, and unset ones in capitals', () =
   onTestFinished(() => void vi.unstubAllEnvs());
   const values = valuesWith({
     'redact-env': ['shop_key', 'S3_UNSET_KEY', 'UNSETPASSWORD'],
-    'redact-prefix': ['acme_', 'AKIA', 'acme_service_account_'],
+    'redact-prefix': ['ghp_', 'acme-', 'AKIA', 'sk-ant-api03', 'acme_service_account_'],
   });
   checkSecretSettings(values);
   expect(redactorOptions(values).secretValues).toEqual(['blue-horse']);
