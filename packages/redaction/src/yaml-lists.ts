@@ -6,8 +6,9 @@ const { raw } = String;
 /** Blank lines and comments, up to the start of the next line. */
 const NEXT_LINE = raw`(?:[ \t]*(?:#.*)?\r?\n){1,64}`;
 const IN_QUOTES = /"(?<double>(?:[^"\\\n]|\\.){1,999})"|'(?<single>(?:[^'\n]|''){1,999})'/.source;
-/** Several words without quotes are more often a bullet in Markdown, or a mapping. */
-const SCALAR = raw`(?:${IN_QUOTES}|(?<plain>[^\s"'[{|>#]\S*)(?<!:))(?=[ \t]*$|[ \t]+#)`;
+/** A word that ends in a colon starts a mapping. */
+const WORDS = /[^\s"'[{|>#]\S*(?<!:)(?: {1,9}[^\s#]\S*(?<!:)){0,32}/.source;
+const SCALAR = raw`(?:${IN_QUOTES}|(?<plain>${WORDS}))(?=[ \t]*$|[ \t]+#)`;
 /** Without any indentation, this is Markdown. */
 const HEADING_AND_BULLET = /\s{0,9}\n#.*\s{0,9}\n- /.source;
 /** The key starts its line, unlike the last word of a sentence that introduces a list. */
@@ -19,16 +20,20 @@ const BLOCK_START = new RegExp(
 const OTHER_ITEM = /(?!.*:[ \t]*(?:#|$)).*/.source;
 const BLOCK_ITEM = new RegExp(raw`${NEXT_LINE}(?<indent> *)- +(?:${SCALAR}|${OTHER_ITEM})`, 'dmy');
 const FLOW_START = /["']?: {1,9}\[/y;
+const FLOW_WORD = /[^\s"',[\]{}]{1,999}/.source;
 const FLOW_ITEM = new RegExp(
-  raw`\s{0,80}(?:${IN_QUOTES}|(?<plain>[^\s"',[\]{}]{1,999}))\s{0,80}(?:,|(?=\]))`,
+  raw`\s{0,80}(?:${IN_QUOTES}|(?<plain>${FLOW_WORD}(?: ${FLOW_WORD}){0,32}))\s{0,80}(?:,|(?=\]))`,
   'dy',
 );
+
+/** A member or a call, as in a form's `password: [Validators.required, minLength(8)]`. */
+const CODE = /^[A-Za-z]+\.[A-Za-z.]+$|^[\w.]+\(/;
 
 /** A string in a flow list can hold the start of another, so this keeps the work linear. */
 const MAX_FLOW_ITEMS = 64;
 
 export interface ListItem extends Span {
-  /** Whether it can't be code, as the variables in `passwords: [first, second]` are. */
+  /** False if it reads like code. */
   readonly isLiteral: boolean;
 }
 
@@ -55,7 +60,7 @@ function readFlow(text: string, start: number): ListItem[] {
   const items: ListItem[] = [];
   let match = matchAt(FLOW_ITEM, text, start);
   while (match !== null && items.length < MAX_FLOW_ITEMS) {
-    items.push(...scalarOf(match, match.groups?.plain === undefined));
+    items.push(...scalarOf(match, !CODE.test(match.groups?.plain ?? '')));
     match = FLOW_ITEM.exec(text);
   }
   return items;
