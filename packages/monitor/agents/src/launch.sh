@@ -16,10 +16,10 @@ perl=/usr/bin/perl
 export AEP_DATA="${folder%/hook}" LC_ALL=C
 unset AEP_HOOK_KEY PERL5OPT PERL_UNICODE PERLIO
 
-# Perl sends the usual call, since Node takes ten times as long to start. Only Node can use the port, wait for answers, and obey these settings.
-settings=$AEP_URL$AEP_CAPTURE_CATEGORY$AEP_REDACT_ENV$AEP_REDACT_FILE$AEP_REDACT_PREFIX$AEP_REDACT_PATTERN$AEP_REDACT_HOME
-case $AEP_CAPTURE in '' | none | metadata | redacted | full) ;; *) settings=$AEP_CAPTURE ;; esac
-case $AEP_REDACT_PII in '' | false) ;; *) settings=$AEP_REDACT_PII ;; esac
+# Perl sends the usual call, since Node takes ten times as long to start. Only Node can use the port, wait for answers, and obey these settings or report an empty one.
+settings=$AEP_URL${AEP_CAPTURE_CATEGORY+x}${AEP_REDACT_ENV+x}${AEP_REDACT_FILE+x}${AEP_REDACT_PREFIX+x}${AEP_REDACT_PATTERN+x}${AEP_REDACT_HOME+x}
+case ${AEP_CAPTURE-full} in none | metadata | redacted | full) ;; *) settings=x ;; esac
+case ${AEP_REDACT_PII-false} in false) ;; *) settings=x ;; esac
 [ $# = 1 ] && [ -S "$folder/socket" ] && [ -n "$perl" ] && [ -z "$settings" ] || exec "$node" "$folder/aep.mjs" hook "$@"
 
 exec "$perl" -e '

@@ -34,6 +34,11 @@ export function mustReduce(env: Environment): boolean {
   );
 }
 
+/** An empty value is usually a script's unset variable, so the limit that was meant is missing. */
+export function findEmptySetting(env: Environment): string | undefined {
+  return [...Object.keys(NO_LIMITS), ...HOOK_ONLY_SETTINGS].find((name) => env[name] === '');
+}
+
 /** Drops empty variables, which count as unset. */
 export function withoutEmpty(env: Environment): Environment {
   return Object.fromEntries(Object.entries(env).filter(([, value]) => value !== ''));

@@ -244,6 +244,13 @@ function toRequest(lines: readonly string[]): HookRequest {
   return { type: 'application/x-ndjson', body: Buffer.from(`${lines.join('\n')}\n`) };
 }
 
+export async function reportEmptySetting(target: HookTarget): Promise<void> {
+  if (target.emptySetting === undefined) return;
+  const problem = `${target.emptySetting} is empty. Give it a value, or unset it if you don't need it`;
+  report(problem);
+  await saveSettingsProblem(folderOf(target), problem);
+}
+
 interface Capturing {
   readonly options: Partial<AdapterOptions>;
   readonly filter: (record: HookRecord) => HookRecord;

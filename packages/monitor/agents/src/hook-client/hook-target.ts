@@ -11,6 +11,7 @@ import { isLoopback } from '@aepkit/utils/http';
 import { hookFolder, spoolFolder } from '../folders/index.js';
 import {
   type Environment,
+  findEmptySetting,
   mustReduce,
   NO_LIMITS,
   parseInteger,
@@ -64,6 +65,8 @@ export interface HookTarget {
   readonly monitorCapture: CaptureSettings | undefined;
   /** Whether the hook command has to apply `capture` itself, even for this user's monitor. */
   readonly mustReduce: boolean;
+  /** A capture variable that the agent has left empty. In the monitor's settings, that's normal. */
+  readonly emptySetting: string | undefined;
 }
 
 export interface HookCall {
@@ -131,6 +134,7 @@ export async function findHookTarget(agent: string, variables: Environment): Pro
       DEFAULT_HOOK_SPOOL_BYTES,
     ...resolveCapture(env, savedSettings),
     mustReduce: mustReduce(env),
+    emptySetting: findEmptySetting(variables),
   };
 }
 

@@ -10,8 +10,9 @@ import { tempDir } from '@aepkit/testkit';
 import { needs, replaceBuiltins } from '@aepkit/testkit/system';
 import { expect, it, onTestFinished, vi } from 'vitest';
 
-import { forwardRecord } from '../../src/hook-client/hook-record.js';
+import { forwardRecord, reportEmptySetting } from '../../src/hook-client/hook-record.js';
 import { findHookTarget, type HookCall } from '../../src/hook-client/hook-target.js';
+import { writeCommandSettings } from '../../src/hook-client/protocol/command-settings.js';
 import { readSettingsProblem } from '../../src/hook-client/settings-problem.js';
 
 /** A monitor that lets no request wait gets it again as an ordinary call. */
@@ -130,4 +131,18 @@ it.each([
   const noted = readSettingsProblem(dir.file('hook'))?.problem ?? 'none';
   expect(noted).toMatch(problem);
   expect(noted).not.toContain('horse');
+});
+
+it("a hook notes an empty variable of its agent, but not the monitor's own", async () => {
+  await using dir = await tempDir();
+  await mkdir(dir.file('hook'));
+  const env = { AEP_CAPTURE: 'full', AEP_REDACT_FILE: '' };
+  await writeCommandSettings(dir.file('hook'), { env });
+  async function noted(variables: Record<string, string>) {
+    await reportEmptySetting(await findHookTarget('codex', { AEP_DATA: dir.path, ...variables }));
+    return readSettingsProblem(dir.file('hook'))?.problem;
+  }
+
+  expect(await noted({ AEP_REDACT_ENV: 'DB_PASSWORD' })).toBeUndefined();
+  expect(await noted({ AEP_REDACT_FILE: '' })).toContain('AEP_REDACT_FILE is empty');
 });
