@@ -94,7 +94,7 @@ describe('findEndpoint', () => {
     for (const name of ['AEP_TOKEN', 'AEP_URL', 'AEP_DATA']) {
       await expect(findWith({ [name]: '' })).rejects.toThrow(`${name} is empty`);
     }
-    for (const token of [CREATED.slice(0, -1), `"${CREATED}"`]) {
+    for (const token of [CREATED.slice(0, -1), `"${CREATED}"`, `Bearer ${CREATED}`]) {
       expect(await findWith({ AEP_TOKEN: token })).toMatchObject({ token });
     }
   });
