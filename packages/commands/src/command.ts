@@ -167,7 +167,7 @@ function parseTimeFlag(text: string, direction: -1 | 1): number {
   const time = parseTime(text);
   if (time !== undefined) return time;
   throw new InvalidArgumentError(
-    'Use a time such as 08:00, "2026-01-31 08:00", 2026-01-31T08:00:00Z, 2026-01-31, today or yesterday, or a duration: 90s, 30m, 2h, 7d. The day and time must exist in your time zone.',
+    'Use a time such as 08:00, "2026-01-31 08:00", 2026-01-31T08:00:00Z, 2026-01-31, today or yesterday, or a duration: 90s, 2h, 7d. The day and time must exist in your time zone.',
   );
 }
 

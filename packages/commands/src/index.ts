@@ -1,5 +1,5 @@
+export type { NamedSession } from './local-server.js';
 export { selectEvents } from './selection.js';
-export { expandSessionIds } from './session-ids.js';
 export {
   describeCause,
   describeResponse,

@@ -32,8 +32,11 @@ export interface LocalServer {
   hasHistory(): Promise<boolean>;
   /** Returns what to try when a server doesn't respond. */
   unreachableAdvice(): string;
-  /** Expands a session's number or short id. Returns an unknown id unchanged. */
-  expandId(id: string, flags: { readonly url?: string | undefined }): Promise<string>;
+  /** Looks up a session by its number, id or short id. */
+  resolveSession(
+    name: string,
+    flags: { readonly url?: string | undefined },
+  ): Promise<NamedSession | undefined>;
   /**
    * Returns a function that reduces an Event to what the caller may see with the user's token, or
    * drops it. Undefined if the caller may see everything.
@@ -57,4 +60,13 @@ export interface ScopeSource {
   readonly hasLocalKey?: true | undefined;
   /** Called while it's unavailable. Resolves to false to give up, which hides the Event. */
   readonly waitToRetry: () => Promise<boolean>;
+}
+
+/** The session that a user has named. */
+export interface NamedSession {
+  /** Its whole id, even if that ends in a slash. */
+  readonly session: string;
+  /** Both are set if it was named by its number, since other sources may use the same id. */
+  readonly source?: string;
+  readonly sessionId?: number;
 }

@@ -3,8 +3,7 @@ import type { WireEvent } from '@aepkit/envelope';
 import { hasSessionPrefix, headOf, isExplicitPrefix } from '@aepkit/envelope/internal';
 
 import { type filterCommand, type FlagsOf, toFilter, UsageError } from './command.js';
-import type { Context } from './context.js';
-import { expandSessionIds } from './session-ids.js';
+import type { NamedSession } from './local-server.js';
 
 /** The Events that the filter flags select. */
 export interface EventSelection {
@@ -19,20 +18,36 @@ export interface EventSelection {
 /**
  * Reads the filter flags. A `--session` that ends in a slash is a prefix.
  *
- * @param context needed to expand short session ids
+ * @param resolve looks up any other `--session`, which may be a number or a short id
  * @throws {@link CliError} if the flags conflict
  */
 export async function selectEvents(
   flags: FlagsOf<typeof filterCommand>,
-  context?: Context,
+  resolve?: (name: string) => Promise<NamedSession | undefined> | undefined,
 ): Promise<EventSelection> {
   const { session = [], ...others } = flags;
   const given = session.filter(isExplicitPrefix);
-  const named = { ...others, session: session.filter((name) => !given.includes(name)) };
-  const { session: names } = context === undefined ? named : await expandSessionIds(context, named);
-  if (given.length === 0) {
+  const named = await Promise.all(
+    session
+      .filter((name) => !given.includes(name))
+      .map(async (name): Promise<NamedSession> => (await resolve?.(name)) ?? { session: name }),
+  );
+  const names = named.map((each) => each.session);
+  const needsPrefix = given.length > 0 || names.some(isExplicitPrefix);
+  function isInSessions(wire: WireEvent): boolean {
+    const { session: name, source, seq } = headOf(wire);
+    // A command has no `seq`, and its source is whoever sent it.
+    const isOwn = (each: NamedSession): boolean =>
+      each.session === name && (seq === undefined || (each.source ?? source) === source);
+    return hasSessionPrefix(name, given) || named.some(isOwn);
+  }
+  if (!needsPrefix) {
     const filter = toFilter(names.length === 0 ? others : { ...others, session: names });
-    return { filter, prefix: undefined, isInSessions: () => true };
+    return {
+      filter,
+      prefix: undefined,
+      isInSessions: names.length === 0 ? () => true : isInSessions,
+    };
   }
 
   // A filter would intersect the names with the prefixes, so they travel as prefixes too.
@@ -40,12 +55,5 @@ export async function selectEvents(
   if (parsePrefixes(prefix) === undefined) {
     throw new UsageError(`with a prefix, the values of --session must be ${PREFIXES_SHAPE}`);
   }
-  return {
-    filter: toFilter(others),
-    prefix,
-    isInSessions(wire) {
-      const { session: name } = headOf(wire);
-      return hasSessionPrefix(name, given) || (name !== undefined && names.includes(name));
-    },
-  };
+  return { filter: toFilter(others), prefix, isInSessions };
 }

@@ -1,10 +1,11 @@
 import { hash } from 'node:crypto';
 
 import type { SeqPosition } from '@aepkit/envelope';
-import type { StoredPosition } from '@aepkit/envelope/internal';
+import { prefixRoot, type StoredPosition } from '@aepkit/envelope/internal';
 import { MIN_POSITION, UPPER_BOUND } from '@aepkit/hub/internal';
 
 import type { Database } from './database.js';
+import { NO_SOURCE } from './schema.js';
 
 export interface EventRange {
   readonly sessionId: number;
@@ -48,4 +49,12 @@ export function findDeletionTime(db: Database, name: string): number | undefined
 /** A session name has one id per source. */
 export function findSessionIds(db: Database, name: string): number[] {
   return db.column('SELECT session FROM sessions WHERE name = ?', name);
+}
+
+export function findPlaceholders(db: Database, prefixes: readonly string[]): number[] {
+  // `0` is the character after the slash.
+  const sql = `SELECT session FROM sessions AS own WHERE source = ${NO_SOURCE}
+    AND (name = :root OR (name >= :root || '/' AND name < :root || '0'))
+    AND NOT EXISTS (SELECT 1 FROM sessions WHERE name = own.name AND source != ${NO_SOURCE})`;
+  return prefixes.flatMap((prefix) => db.column(sql, { root: prefixRoot(prefix) }));
 }

@@ -10,7 +10,7 @@ import { findEvent, scanEvents } from './event-queries.js';
 import { fileSize } from './files.js';
 import type { HistoryReader } from './history.js';
 import { SCHEMA_VERSION } from './migrations.js';
-import { deletedPosition, findDeletionTime } from './positions.js';
+import { deletedPosition, findDeletionTime, findPlaceholders } from './positions.js';
 import { checkFile, ensureFile, hasContent, lockFile, prepareFile } from './prepare-file.js';
 import { Reader } from './reader.js';
 import { readState } from './schema.js';
@@ -83,6 +83,7 @@ export function createQueries(reader: Reader): Omit<HistoryReader, 'caughtUp'> {
     senders: () => reader.read(() => listSenders(db)),
     changes: (after, limit) => reader.read(() => listChanges(db, after, limit)),
     rows: (table, query) => reader.read(() => listRows(db, table, query)),
+    placeholders: (prefixes) => reader.read(() => findPlaceholders(db, prefixes)),
     deletedPosition: (session) => reader.read(() => deletedPosition(db, session)),
     deletedAt: (session) => reader.read(() => findDeletionTime(db, session)),
     event: (source, id) => reader.read(() => findEvent(db, source, id)),

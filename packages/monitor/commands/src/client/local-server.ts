@@ -62,9 +62,9 @@ export function findLocalServer(context: MonitorContext): LocalServer {
       mayBeSandboxed(context)
         ? SANDBOX_ADVICE
         : 'Is it running? If it has its own --data, set AEP_DATA. For a relay or any other server, pass --url or set AEP_URL. Otherwise, start a collector, or run: aep monitor',
-    async expandId(id, flags) {
+    async resolveSession(name, flags) {
       const { HistoryClient } = await import('./history-client.js');
-      return await new HistoryClient(context, flags).expandId(id, 'id');
+      return await new HistoryClient(context, flags).resolve(name, 'id');
     },
     async createScopeFilter(source) {
       if (findRunningAgent() === undefined) return undefined;

@@ -4,7 +4,6 @@ import {
   clientCommand,
   CliError,
   type Endpoint,
-  expandSessionIds,
   findEndpoint,
   type FlagsOf,
   oneLine,
@@ -44,7 +43,7 @@ export function inboxCommand(context: MonitorContext) {
       'after',
       '\nAt any prompt, s skips the request and q quits.\n\nExamples: aep inbox --watch\n          aep inbox --json --session s1',
     );
-  command.action(async (flags) => runInbox(context, await expandSessionIds(context, flags)));
+  command.action((flags) => runInbox(context, flags));
   addSubcommands(command, [allowCommand(context), denyCommand(context), answerCommand(context)]);
   return command;
 }
@@ -63,7 +62,10 @@ async function runInbox(context: MonitorContext, flags: InboxFlags): Promise<voi
     throw new UsageError('use --interactive without --json and --list');
   }
   const endpoint = await findEndpoint(context, flags);
-  const requests = await openRequests(context, endpoint, flags.session);
+  const sessions = flags.session?.map(
+    async (name) => (await context.local?.resolveSession(name, flags)) ?? { session: name },
+  );
+  const requests = await openRequests(context, endpoint, sessions && (await Promise.all(sessions)));
   if (flags.interactive ?? (hasTerminal(context) && !onlyLists)) {
     return answerAll(context, endpoint, requests, flags);
   }

@@ -1,7 +1,7 @@
 // Where `aep inbox` gets open requests and sends its decisions. With the monitor, it uses the same
 // routes as the page. With another server or a restricted token, it has to work from Events.
 import { OpenRequests, REQUEST_TYPES } from '@aepkit/client/control';
-import type { Endpoint } from '@aepkit/commands';
+import type { Endpoint, NamedSession } from '@aepkit/commands';
 import { type Deliver, storedEvents } from '@aepkit/commands/control';
 import { type AepEvent, dedupeKey, type JsonObject, type WireEvent } from '@aepkit/envelope';
 import type { SessionRequest } from '@aepkit/model/api';
@@ -40,14 +40,18 @@ const EXPIRED = 'the request has expired';
 export async function openRequests(
   context: MonitorContext,
   endpoint: Endpoint,
-  sessions?: readonly string[],
+  sessions?: readonly NamedSession[],
 ): Promise<Requests> {
   try {
     await connect(context, endpoint).call('GET /api/requests', { limit: 1 });
     return new MonitorRequests(context, endpoint, sessions);
   } catch (error) {
     if (!(error instanceof RequestError) || (error.cause.status ?? 0) >= 500) throw error;
-    return createEventRequests(context, endpoint, sessions);
+    return createEventRequests(
+      context,
+      endpoint,
+      sessions?.map(({ session }) => session),
+    );
   }
 }
 
@@ -84,11 +88,11 @@ function createEventRequests(
 
 class MonitorRequests implements Requests {
   readonly #api: ReturnType<typeof connect>;
-  readonly #sessions: readonly string[] | undefined;
+  readonly #sessions: readonly NamedSession[] | undefined;
   /** Oldest first, keyed by session number and Event id. */
   #requests = new Map<string, StoredRequest>();
 
-  constructor(context: MonitorContext, endpoint: Endpoint, sessions?: readonly string[]) {
+  constructor(context: MonitorContext, endpoint: Endpoint, sessions?: readonly NamedSession[]) {
     this.#api = connect(context, endpoint);
     this.#sessions = sessions;
   }
@@ -159,7 +163,13 @@ class MonitorRequests implements Requests {
       rows.push(...page.requests);
       before = page.next;
     } while (before !== undefined);
-    return rows.filter(({ session = '' }) => this.#sessions?.includes(session) ?? true);
+    return rows.filter(
+      (row) =>
+        this.#sessions?.some(
+          ({ session, sessionId = row.sessionId }) =>
+            session === row.session && sessionId === row.sessionId,
+        ) ?? true,
+    );
   }
 
   /** Returns undefined if the session has been deleted since it was listed. */

@@ -9,7 +9,7 @@ import {
   pastTime,
   UsageError,
 } from '@aepkit/commands';
-import { hasSessionPrefix, isExplicitPrefix, prefixRoot } from '@aepkit/envelope/internal';
+import { isExplicitPrefix, prefixRoot } from '@aepkit/envelope/internal';
 import type { Deleted, Session } from '@aepkit/model/api';
 import { defined, formatCount } from '@aepkit/utils';
 import { InvalidArgumentError } from '@commander-js/extra-typings';
@@ -18,7 +18,7 @@ import { connect, type ConnectOptions } from '../client/api.js';
 import { HistoryClient } from '../client/history-client.js';
 import type { MonitorContext } from '../context.js';
 import { confirm } from '../prompts.js';
-import { toSessionFilter } from '../sessions/filter.js';
+import { commaList, toSessionFilter } from '../sessions/filter.js';
 import { sessionTable } from '../sessions/session-text.js';
 
 /** The timeout is generous: deleting takes about a second per gigabyte. */
@@ -36,9 +36,13 @@ export function deleteCommand(context: MonitorContext) {
       '[session...]',
       "The session's number or whole id. Or all under a prefix, such as cust-7/",
     )
-    .option('--project <project>', 'All sessions of this project: its name, or a path in it')
+    .option('--project <project>', 'All sessions of this project: its name or its path')
     .option('--folder <path>', 'All sessions in this folder, below it, or in its worktrees')
-    .option('--agent <agent>', `All sessions of this agent, such as ${EXAMPLE_AGENT.name}`)
+    .option(
+      '--agent <names>',
+      `All sessions of these agents, such as ${EXAMPLE_AGENT.name}`,
+      commaList,
+    )
     .option(
       '--since <time>',
       'All sessions that started at or after this time: 2026-01-31, or 2h',
@@ -56,7 +60,7 @@ export function deleteCommand(context: MonitorContext) {
 }
 
 function parseBefore(text: string): number {
-  if (/^\d+ ?m[a-z]*$/i.test(text)) {
+  if (/^\d+ ?m[a-z]*(?: ago)?$/i.test(text)) {
     throw new InvalidArgumentError(
       'Months and minutes are easy to confuse. Use days, hours or seconds, such as 180d or 360s.',
     );
@@ -114,8 +118,19 @@ async function deleteSessions(
     await confirmDeletion(context, sessions, flags, history.now);
   }
 
+  const isConfirmed = flags.yes === true || sessions.length > 0;
+  const prefixes = ids.filter((id) => isConfirmed && isExplicitPrefix(id));
+  // On a retry, the id of the session that's gone would be taken for another one's number.
+  const bareNumbers = ids.filter(
+    (id) =>
+      flags.yes === true && /^\d+$/.test(id) && !sessions.some(({ session }) => session === id),
+  );
+  const names = {
+    ...(prefixes.length > 0 && { prefixes }),
+    ...(bareNumbers.length > 0 && { bareNumbers }),
+  };
   const sessionIds = sessions.map(({ sessionId }) => sessionId);
-  await printDeleted(context, await sendDeletions(context, endpoint, sessionIds), flags);
+  await printDeleted(context, await sendDeletions(context, endpoint, sessionIds, names), flags);
   if (sessions.length > 0) context.say(TRANSCRIPTS_STAY);
 }
 
@@ -132,7 +147,7 @@ async function selectSessions(
   for (const id of ids) matches.push(...(await findNamed(history, id, isExact)));
   if (ids.length === 0) {
     await history.waitForRebuild();
-    const filter = await toSessionFilter(history, defined({ project, folder }), { isExact });
+    const filter = await toSessionFilter(history, defined({ project, folder, agent }), { isExact });
     // The list includes sessions that merely overlap the period, so filter those out.
     const candidates = await history.sessions({ ...filter, since, until: before, withEmpty: true });
     matches.push(
@@ -144,7 +159,7 @@ async function selectSessions(
   }
   // Two ids can mean the same session.
   const byId = new Map(matches.map((session) => [session.sessionId, session]));
-  return [...byId.values()].filter((session) => agent === undefined || session.agent === agent);
+  return [...byId.values()];
 }
 
 async function findNamed(
@@ -156,8 +171,7 @@ async function findNamed(
     return await history.find(name, { match: isExact ? 'exact' : 'title' });
   }
   await history.waitForRebuild();
-  const candidates = await history.sessions({ prefix: prefixRoot(name), withEmpty: true });
-  return candidates.filter(({ session }) => hasSessionPrefix(session, [name]));
+  return await history.findUnder(name);
 }
 
 /** Lists the sessions, and throws unless the user confirms. */
@@ -182,12 +196,16 @@ async function sendDeletions(
   context: MonitorContext,
   endpoint: Endpoint,
   ids: readonly number[],
+  names: { readonly prefixes?: string[]; readonly bareNumbers?: string[] },
 ): Promise<Deleted> {
   const api = connect(context, endpoint, DELETE_OPTIONS);
   const deleted = { sessions: 0, events: 0 };
-  for (let start = 0; start < ids.length; start += SESSIONS_PER_REQUEST) {
+  // A prefix may have Events even if it has no session.
+  const end = Math.max(ids.length, names.prefixes === undefined ? 0 : 1);
+  for (let start = 0; start < end; start += SESSIONS_PER_REQUEST) {
     const sessionIds = ids.slice(start, start + SESSIONS_PER_REQUEST);
-    const { sessions, events } = await api.call('POST /api/delete', { body: { sessionIds } });
+    const body = { sessionIds, ...(start === 0 && names) };
+    const { sessions, events } = await api.call('POST /api/delete', { body });
     deleted.sessions += sessions;
     deleted.events += events;
   }

@@ -8,6 +8,7 @@ import {
   filterCommand,
   findEndpoint,
   type FlagsOf,
+  type NamedSession,
   selectEvents,
   SINCE_FLAG,
   UNTIL_FLAG,
@@ -16,9 +17,9 @@ import {
 import { createMatcher, inBatches } from '@aepkit/commands/events';
 import { type Leftover, writeLogs } from '@aepkit/commands/logs';
 import { type Capture, CAPTURES, type WireEvent } from '@aepkit/envelope';
-import { headOf, isExplicitPrefix } from '@aepkit/envelope/internal';
+import { hasSessionPrefix, headOf, isExplicitPrefix } from '@aepkit/envelope/internal';
 import { gateTrusted } from '@aepkit/taxonomy/internal';
-import { defined, formatCount } from '@aepkit/utils';
+import { defined, formatCount, quoteWord } from '@aepkit/utils';
 import { Option } from '@commander-js/extra-typings';
 
 import { connect } from '../client/api.js';
@@ -87,8 +88,7 @@ async function exportEvents(
   const { data, since, until, format, force = false } = flags;
   // AEP-0005 §3.3 sets the default for OTLP.
   const ceiling = flags.capture ?? (format?.startsWith('otlp-') === true ? 'metadata' : 'full');
-  const { session, unknown } = await resolveSessions(context, flags);
-  const { filter, isInSessions } = await selectEvents({ ...flags, session });
+  const { filter, isInSessions, unknown } = await selectSessions(context, flags);
   const selection = { filter, since, until };
   const events =
     data === undefined
@@ -102,13 +102,14 @@ async function exportEvents(
       signal.throwIfAborted();
       const batch = read.filter(isInSessions);
       if (batch.length === 0) continue;
-      if (unknown.size > 0) for (const wire of batch) unknown.delete(headOf(wire).session ?? '');
+      for (const name of unknown)
+        if (batch.some((wire) => isNamed(wire, name))) unknown.delete(name);
       count += batch.length;
       if (target !== '-') context.showProgress(formatCount(count, 'Event'));
       yield batch.map((wire) => gateTrusted(wire, ceiling));
     }
     const [name] = unknown;
-    if (name !== undefined) throw new CliError(describeUnknown(name, 'exact'));
+    if (name !== undefined) throw unknownError(name);
   }
 
   try {
@@ -137,19 +138,37 @@ async function exportEvents(
 }
 
 /**
- * Turns the numbers in `--session` into ids. A name that's `unknown` to the session list may still
+ * Looks up each `--session`. A name that's `unknown` to the session list may still
  * have Events, as it does while an upgrade rebuilds that list.
  */
-async function resolveSessions(context: MonitorContext, flags: ExportFlags) {
+async function selectSessions(context: MonitorContext, flags: ExportFlags) {
   const history = new HistoryClient(context, flags);
-  const session: string[] = [];
+  const known = new Map<string, NamedSession>();
   const unknown = new Set<string>();
+  // Sequential, since the user may have to pick among matches.
   for (const name of flags.session ?? []) {
-    const id = isExplicitPrefix(name) ? name : (await history.lookUp(name, 'exact'))?.session;
-    if (id === undefined) unknown.add(name);
-    session.push(id ?? name);
+    if (isExplicitPrefix(name)) {
+      if ((await history.findUnder(name).catch(() => [])).length === 0) unknown.add(name);
+    } else {
+      const found = await history.resolve(name, 'exact');
+      if (found === undefined) unknown.add(name);
+      else known.set(name, found);
+    }
   }
-  return { session, unknown };
+  return { ...(await selectEvents(flags, (name) => Promise.resolve(known.get(name)))), unknown };
+}
+
+function isNamed(wire: WireEvent, name: string): boolean {
+  const { session } = headOf(wire);
+  return isExplicitPrefix(name) ? hasSessionPrefix(session, [name]) : session === name;
+}
+
+function unknownError(name: string): CliError {
+  return new CliError(
+    isExplicitPrefix(name)
+      ? `no session is under the prefix ${quoteWord(name)}. List them with: aep sessions`
+      : describeUnknown(name, 'exact'),
+  );
 }
 
 function checkFlags(target: string, { data, url, force, format }: ExportFlags): void {

@@ -47,7 +47,7 @@ export type FilterFlags = FlagsOf<typeof listCommand> & {
   readonly until?: number | undefined;
 };
 
-function commaList(value: string, previous: readonly string[] | undefined): string[] {
+export function commaList(value: string, previous: readonly string[] | undefined): string[] {
   const words = value.split(',').map((word) => word.trim());
   if (words.includes('')) throw new InvalidArgumentError('A name must not be empty.');
   return [...(previous ?? []), ...words];
@@ -77,8 +77,8 @@ export function hasFilter(flags: FilterFlags): boolean {
 }
 
 /**
- * Converts flags to API parameters. With `isExact`, a project needs its name as it's spelled, or
- * the path of its own folder or a worktree.
+ * Converts flags to API parameters. With `isExact`, an agent or a project needs its name as it's
+ * spelled. A project's path must then be that of its own folder or a worktree.
  *
  * @throws {@link CliError} if no session has the given project, agent or person
  */
@@ -102,7 +102,7 @@ export async function toSessionFilter(
     project:
       project === undefined ? undefined : await findProjectPaths(history, project, facets, isExact),
     branch: branch === undefined ? undefined : [branch],
-    agent: agent?.map((name) => resolveAgentName(name, facets)),
+    agent: agent?.map((name) => resolveAgentName(name, facets, isExact)),
     folder: folder === undefined ? undefined : folderNames(history.resolvePath(folder)),
     outcome,
     person,
@@ -159,18 +159,19 @@ function hasSpelling(project: string, name: string): boolean {
   return project.normalize().replaceAll('\\', '/').includes(name.normalize());
 }
 
-function resolveAgentName(input: string, facets: Facets | undefined): string {
+function resolveAgentName(input: string, facets: Facets | undefined, isExact: boolean): string {
   const usedAgents = facets?.agent.map(({ value }) => value) ?? [];
   const knownNames = [...new Set([...usedAgents, ...AGENTS.keys()])];
-  const exactMatch =
-    knownNames.find((name) => name === input) ?? knownNames.find(looselyEquals(input));
-  if (exactMatch !== undefined) return exactMatch;
-  const [prefixMatch, ...others] = knownNames.filter((name) =>
-    name.startsWith(`${input.toLowerCase()}-`),
-  );
-  if (prefixMatch !== undefined && others.length === 0) return prefixMatch;
+  if (knownNames.includes(input)) return input;
+  const guess = isExact ? undefined : guessAgentName(input, knownNames);
+  if (guess !== undefined) return guess;
   if (usedAgents.length === 0) return input;
   throw notFound('agent', input, usedAgents);
+}
+
+function guessAgentName(input: string, names: readonly string[]): string | undefined {
+  const longer = names.filter((name) => name.startsWith(`${input.toLowerCase()}-`));
+  return names.find(looselyEquals(input)) ?? (longer.length === 1 ? longer[0] : undefined);
 }
 
 /** A person's sessions can also be selected by the name of their token. */

@@ -20,9 +20,10 @@ export async function pickSession(
   problem: string,
 ): Promise<Session> {
   if (!hasTerminal(context)) {
+    // A bare number may be another session's id, and without quotes, `#` starts a shell's comment.
     const examples = sessions
       .slice(0, MAX_EXAMPLES)
-      .map((each) => `${each.sessionId} (${formatTitle(each)})`);
+      .map((each) => `"#${each.sessionId}" (${formatTitle(each)})`);
     const ellipsis = sessions.length > MAX_EXAMPLES ? ', …' : '';
     throw new UsageError(`${problem}. Use a number: ${examples.join(', ')}${ellipsis}`);
   }

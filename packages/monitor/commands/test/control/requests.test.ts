@@ -45,6 +45,22 @@ it('a request is left out if its session was deleted after it was listed', async
 });
 
 it.each([
+  [undefined, 1],
+  [7, 1],
+  [8, 0],
+])('of the sessions with one id, the number %s has %i requests', async (sessionId, count) => {
+  const endpoint = await serve({
+    'GET /api/requests': () => ({ requests: [{ sessionId: 7, session: 's1', event: 'q' }] }),
+    'GET /api/sessions/7/events/q': () => request,
+  });
+  const requests = await openRequests(context, endpoint, [
+    { session: 's1', ...(sessionId && { sessionId }) },
+  ]);
+  await requests.load();
+  expect(requests.list()).toHaveLength(count);
+});
+
+it.each([
   [403, { error: 'forbidden' }, 'unauthorized'],
   [409, { error: 'ambiguous' }, 'disputed'],
   [409, { error: 'not-accepted', outcome: { type: 'refused', code: 'no-route' } }, 'no-route'],

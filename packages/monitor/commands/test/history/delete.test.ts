@@ -13,7 +13,7 @@ it('deleting by a filter waits until an upgrade has listed every session', async
     'POST /api/delete': () => ({ sessions: 2, events: 2 }),
   });
 
-  const args = ['history', 'delete', '--agent', 'a', '--yes', '--url', api.url];
+  const args = ['history', 'delete', '--since', '1970-01-01T00:00:00Z', '--yes', '--url', api.url];
   const { stderr } = await aepIn(home.path).run(args);
   expect(stderr).toContain('Waiting');
   expect(api.writes).toEqual([{ route: 'POST /api/delete', body: { sessionIds: [1, 2] } }]);
@@ -33,6 +33,7 @@ it('--before refuses a time of day that is still to come, but not one that has p
 it.each([
   ['6m', 2],
   ['6mo', 2],
+  ['6m ago', 2],
   ['360s', 0],
   ['180d', 0],
 ])('--before %s exits with %i, since an m could mean months', async (age, code) => {

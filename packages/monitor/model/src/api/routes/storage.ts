@@ -35,7 +35,22 @@ export const STORAGE_ROUTES = routeTable(
   defineRoute('POST /api/delete', {
     summary: 'deletes the sessions with these `sessionIds`, and their text from the disk',
     scope: 'owner',
-    body: Type.Object({ sessionIds: Type.Array(SESSION_ID, { maxItems: 10_000 }) }),
+    body: Type.Object({
+      sessionIds: Type.Array(SESSION_ID, { maxItems: 10_000 }),
+      prefixes: Type.Optional(
+        Type.Array(Type.String({ minLength: 1 }), {
+          maxItems: 10_000,
+          description:
+            'also deletes the Events under these prefixes whose session was never stored',
+        }),
+      ),
+      bareNumbers: Type.Optional(
+        Type.Array(Type.String({ pattern: '^[0-9]{1,15}$' }), {
+          maxItems: 10_000,
+          description: 'deletes nothing if one of these was the id of a deleted session',
+        }),
+      ),
+    }),
     maxBodyBytes: 200_000,
     invalidBodyCode: 'invalid-parameter',
     response: DELETED,

@@ -13,8 +13,17 @@ export const ON_DELETE = defineService<OnDelete>('@aepkit/monitor/on-delete');
 export function deletionRoutes(api: AddRoute, history: History, state: StateStore): OnDelete {
   const erasers: (() => Promise<void>)[] = [];
   api(ROUTES['POST /api/delete'], async ({ body }) => {
+    for (const number of body.bareNumbers ?? []) {
+      if ((await history.deletedAt(number)) === undefined) continue;
+      const message = `${number} was the id of a session that's already deleted. To delete the session with that number, write "#${number}"`;
+      throw new RouteError(409, 'changed', message);
+    }
     try {
-      return await history.delete(body.sessionIds);
+      const deleted = await history.delete(body.sessionIds);
+      // They were never listed, so they don't count.
+      const placeholders = await history.placeholders(body.prefixes ?? []);
+      if (placeholders.length > 0) await history.delete(placeholders);
+      return deleted;
     } catch (error) {
       // Keep this message's advice, which `mapHistoryError` would replace with a generic one.
       if (isHistoryFailure(error) && error.code === 'unavailable') {

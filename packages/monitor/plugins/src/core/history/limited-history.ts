@@ -51,6 +51,7 @@ export function limitHistory<H extends CatalogReader>(history: H, senders: reado
     notableCalls: (query) => history.notableCalls({ ...query, senders }),
     search: (query) => history.search({ ...query, senders }),
     deletedAt: () => Promise.resolve(undefined),
+    placeholders: () => Promise.resolve([]),
     deletedPosition: () => Promise.resolve(undefined),
     async senders() {
       return (await history.senders()).filter(({ sender }) => senders.includes(sender));
