@@ -112,6 +112,8 @@ describe('the launcher with a monitor and without Node', { timeout: 60_000 }, ()
     { AEP_CAPTURE: '0' },
     { AEP_CAPTURE: 'full\r\nContent-Length: 1' },
     { AEP_REDACT_PII: 'true' },
+    { AEP_REDACT_FILE: '' },
+    { AEP_CAPTURE: '' },
   ])('the launcher leaves a call to Node if a header cannot carry the limit %j', async (env) => {
     await me.hook(call('limited'), { env });
     // This user has no hook command, so only Perl could have sent the call.

@@ -63,7 +63,7 @@ async function runInbox(context: MonitorContext, flags: InboxFlags): Promise<voi
   }
   const endpoint = await findEndpoint(context, flags);
   const sessions = flags.session?.map(
-    async (name) => (await context.local?.resolveSession(name, flags)) ?? { session: name },
+    async (name) => (await context.local.resolveSession(name, flags)) ?? { session: name },
   );
   const requests = await openRequests(context, endpoint, sessions && (await Promise.all(sessions)));
   if (flags.interactive ?? (hasTerminal(context) && !onlyLists)) {

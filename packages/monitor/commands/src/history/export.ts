@@ -102,8 +102,9 @@ async function exportEvents(
       signal.throwIfAborted();
       const batch = read.filter(isInSessions);
       if (batch.length === 0) continue;
-      for (const name of unknown)
+      for (const name of unknown) {
         if (batch.some((wire) => isNamed(wire, name))) unknown.delete(name);
+      }
       count += batch.length;
       if (target !== '-') context.showProgress(formatCount(count, 'Event'));
       yield batch.map((wire) => gateTrusted(wire, ceiling));
