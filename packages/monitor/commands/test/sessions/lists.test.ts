@@ -134,7 +134,7 @@ it.each(['stop fix', 'pause fix', 'resume fix', 'reply fix hello', 'history dele
   async (line) => {
     expect(await run(line)).toMatchObject({
       code: 2,
-      stderr: expect.stringContaining('2 (Fix the logout), 1 (Fix the login)') as string,
+      stderr: expect.stringContaining('"#2" (Fix the logout), "#1" (Fix the login)') as string,
     });
   },
 );
