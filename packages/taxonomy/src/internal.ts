@@ -29,6 +29,7 @@ export {
   unfinishedCall,
   UNITS,
 } from './producer/session-state.js';
+export { TRUNCATION_MARKER } from './redactor.js';
 export {
   isShownWhole,
   needsWholeText,

@@ -126,13 +126,17 @@ const TRUNCATION_LENGTHS = [Infinity, 65_536, 16_384, 4096, 1024, 256];
 const SAFETY_MARGIN = 16_384;
 /** Marks where content was truncated. */
 export const ELLIPSIS = '…';
+/** Stands on a line of its own where a part of an output is missing. */
+export const TRUNCATION_MARKER = '[output truncated]';
 /** Replaces the middle of a long output. */
-const GAP = `${ELLIPSIS}\n[output truncated]\n${ELLIPSIS}`;
+const GAP = `${ELLIPSIS}\n${TRUNCATION_MARKER}\n${ELLIPSIS}`;
+/** How much of a payload's long outputs is redacted whole, which keeping their ends takes. */
+const MAX_WHOLE_CHARS = 1024 ** 2;
 
 /**
  * Redacts a payload's content, and truncates its longest strings to a common length until it fits.
  * Returns `undefined` if it never does. Truncation comes first, to bound the cost of redaction.
- * With `keepsEnds`, a string loses its middle instead of its end.
+ * With `keepsEnds`, a string loses its middle instead of its end, if all of it can be redacted.
  */
 export function fitContent(
   content: JsonObject,
@@ -140,6 +144,7 @@ export function fitContent(
   redactor: Redactor | undefined,
   { maxBytes, keepsEnds }: { readonly maxBytes: number; readonly keepsEnds: boolean },
 ): JsonObject | undefined {
+  let wholeChars = 0;
   for (const length of TRUNCATION_LENGTHS) {
     const truncateStrings = (value: JsonValue): JsonValue =>
       mapStrings(value, (text) => (keepsEnds ? cutMiddle : truncate)(text, length));
@@ -150,14 +155,16 @@ export function fitContent(
     // That only showed that this length can fit. Redact the original instead, because the cut may
     // have split a secret.
     const truncateWithMargin = (text: string): string => {
-      const share = keepsEnds ? length / 2 : length;
-      const window = share + SAFETY_MARGIN;
-      if (text.length <= (keepsEnds ? 2 * window : window)) return text;
-      const start = redactor.text(takeStart(text, window));
-      const safeStart = takeStart(start, Math.min(share, start.length - SAFETY_MARGIN));
-      if (!keepsEnds) return safeStart + ELLIPSIS;
-      const end = redactor.text(takeEnd(text, window));
-      return safeStart + GAP + takeEnd(end, Math.min(share, end.length - SAFETY_MARGIN));
+      if (text.length <= length + SAFETY_MARGIN) return text;
+      // Only a header far above, such as `passwords:`, may show that the end is secret.
+      const fitsBudget = wholeChars + text.length <= MAX_WHOLE_CHARS;
+      if (keepsEnds && fitsBudget && !text.includes(TRUNCATION_MARKER, 1)) {
+        wholeChars += text.length;
+        return cutMiddle(redactor.text(text), length);
+      }
+      const start = redactor.text(takeStart(text, length + SAFETY_MARGIN));
+      const safeStart = takeStart(start, Math.min(length, start.length - SAFETY_MARGIN));
+      return safeStart + (keepsEnds ? GAP : ELLIPSIS);
     };
     const redacted = mapContent(content, atMetadata, (value, name) =>
       truncateStrings(redactMember(mapStrings(value, truncateWithMargin), name, redactor)),

@@ -164,7 +164,7 @@ describe('a payload that is too large', () => {
     ]);
   });
 
-  it('lowerData shortens before it redacts, and keeps no half of a secret at a cut', () => {
+  it('lowerData keeps no half of a secret at a cut', () => {
     const secret = 'S3CRET'.repeat(100);
     const redactor = testRedactor(secret);
     const offsets = [-599, -300, -1, 0];
@@ -174,6 +174,21 @@ describe('a payload that is too large', () => {
       expect(text.length).toBeGreaterThan(60_000);
       expect(text).not.toMatch(/S3|RET/);
     }
-    expect(redactor.longest).toBeLessThan(65_536 + 2 * 16_384);
+  });
+
+  it.each([
+    ['can be redacted whole', 'x'.repeat(600_000), true],
+    ['is too long for that', 'x'.repeat(1_100_000), false],
+    ['has already lost its middle', `${'x'.repeat(300_000)}\n[output truncated]\n`, false],
+  ])('the end of an output that %s is only kept if its start was read too', (_, middle, hasEnd) => {
+    const text = (value: string) => (value.startsWith('keys:') ? value.replace('S3', '**') : value);
+    const { result_redacted: result } = lowerData(
+      'tool.completed',
+      { result: `keys:${middle}S3 done` },
+      'redacted',
+      { agent, redactor: { text, value: (value) => value }, maxBytes: 262_144 },
+    ).data!;
+    expect(result).toContain(GAP);
+    expect((result as string).slice(-7)).toBe(hasEnd ? '** done' : GAP.slice(-7));
   });
 });

@@ -4,6 +4,8 @@ import { type FileHandle, open } from 'node:fs/promises';
 import { pipeline } from 'node:stream';
 import zlib from 'node:zlib';
 
+import { TRUNCATION_MARKER } from '@aepkit/taxonomy/internal';
+
 const CHUNK_BYTES = 262_144;
 const NEWLINE = 0x0a;
 
@@ -80,12 +82,12 @@ function decompress(file: FileHandle): AsyncIterable<Buffer> {
 }
 
 /** Lines up to this size are read verbatim. In longer ones, long strings lose their middle. */
-const MAX_VERBATIM_BYTES = 1_048_576;
+const MAX_VERBATIM_BYTES = 2_097_152;
 /** Adapters keep less than this by default anyway (`maxContentBytes`). */
 const MAX_START_BYTES = 300_000;
 /** A long string keeps between one and two such blocks of its end. */
 const END_BLOCK_BYTES = 100_000;
-const GAP = Buffer.from(String.raw`\n[output truncated]\n`);
+const GAP = Buffer.from(String.raw`\n${TRUNCATION_MARKER}\n`);
 /** A line that's still larger than this after truncation becomes an empty string. */
 const MAX_LINE_BYTES = 8_388_608;
 

@@ -191,7 +191,7 @@ it('a long line stays JSON wherever it is split and cut', () => {
     minLength: 8,
   });
   const line = new PartialLine();
-  const start = Buffer.from(`["${'x'.repeat(750_000)}","${'x'.repeat(499_990)}`);
+  const start = Buffer.from(`["${'x'.repeat(1_800_000)}","${'x'.repeat(499_990)}`);
   fc.assert(
     fc.property(ends, fc.integer({ min: 1, max: 7 }), (end, size) => {
       line.add(start);

@@ -1,5 +1,6 @@
 // No agent has a hook for the exit of a command that outlives its tool call.
 import { type VendorData, vendorEvent } from '@aepkit/model/activity/vendor-events';
+import { TRUNCATION_MARKER } from '@aepkit/taxonomy/internal';
 
 import type { HookEvent } from './hook-event.js';
 import { unescapeXml } from './prompts.js';
@@ -25,7 +26,11 @@ export function toCommandExit(
   if (typeof task !== 'string' || !/^[\w-]{1,100}$/.test(task) || typeof code !== 'number') {
     return undefined;
   }
-  return { task, exit_code: code, result: isTail ? `[output truncated]\n${output ?? ''}` : output };
+  return {
+    task,
+    exit_code: code,
+    result: isTail ? `${TRUNCATION_MARKER}\n${output ?? ''}` : output,
+  };
 }
 
 const TASK = /^\s*<task-notification>\s*<task-id>([^<]*)/;

@@ -1,6 +1,7 @@
 // Recognizes output that the agent or aepkit has truncated.
 
-export const TRUNCATION_MARKER = '[output truncated]';
+export { TRUNCATION_MARKER } from '@aepkit/taxonomy/internal';
+
 /** Agents write `40 lines omitted`, `[truncated]`, `Showing last 20` and the like. */
 const AGENT_MARKERS = [
   /(?:\d (?:char\w*|lines?|tokens|bytes)|output(?: was| is)?:?) (?:truncated|omitted|too (?:large|long))/i,
