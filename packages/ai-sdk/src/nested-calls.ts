@@ -114,8 +114,8 @@ function wrapExecute(tool: Tool): void {
       if (messages === undefined || guard === undefined) return run(...args);
 
       options.abortSignal?.throwIfAborted();
-      if (guard.turn.isRunning({ toolCallId: options.toolCallId, input }, execute))
-        return run(...args);
+      const { toolCallId } = options;
+      if (guard.turn.isRunning({ toolCallId, input }, execute)) return run(...args);
       const outputs = runGuarded(guard, { execute }, run, input, options);
       // A subagent's SDK shows a tool's progress, but a calling tool expects a promise.
       const isStreamed =
@@ -140,8 +140,10 @@ async function* runGuarded(
   // A subagent may outlive the turn, and its harmless calls aren't the turn's to report.
   const isDelegated = tool.toolName === undefined && guards.get(messages) !== guard;
   const isHarmless = verdict.type !== 'ask' && verdict.type !== 'denied';
-  if (isHarmless && (isDelegated || toolCall.toolName === ''))
-    return yield* toOutputs(run(...args));
+  if (isHarmless && (isDelegated || toolCall.toolName === '')) {
+    yield* toOutputs(run(...args));
+    return;
+  }
 
   if (verdict.type === 'denied') turn.deny(toolCall);
   const status =

@@ -182,7 +182,7 @@ describe.each(FUNCTIONS)('%s', (_, generate) => {
 
   it.each([
     ['a tool', (each: Tool) => each],
-    ['a frozen tool', Object.freeze<Tool>],
+    ['a frozen tool', (each: Tool) => Object.freeze(each) as Tool],
   ])('an abort that only the SDK hears of withdraws the question about %s', async (_, prepare) => {
     const { session, find, respond } = await openSession();
     const onInputAvailable = vi.fn();

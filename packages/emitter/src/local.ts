@@ -81,12 +81,19 @@ export function createLocalEmitter(options: LocalEmitterOptions): Emitter {
   checkOptionsObject(options, '{ agent }');
   checkOptionNames('createLocalEmitter', options, OPTIONS);
   const { url, token, unref, lazy, ...emitterOptions } = options;
+  const socket = webSocketTransport({
+    url: async () => configuredAddress(url, token) ?? (await discoverLocalMonitor()),
+    maxBackoffMs: MAX_BACKOFF_MS,
+    ...defined({ unref, lazy }),
+  });
   const transport: Transport = {
-    ...webSocketTransport({
-      url: async () => configuredAddress(url, token) ?? (await discoverLocalMonitor()),
-      maxBackoffMs: MAX_BACKOFF_MS,
-      ...defined({ unref, lazy }),
-    }),
+    ...socket,
+    // The program may crash before the first lookup, or after another user has taken the port.
+    send: withSyncSend(
+      (events, sendOptions) => socket.send(events, sendOptions),
+      (events, timeoutMs) =>
+        postSync(configuredAddress(url, token) ?? findUnprovenMonitor(), {}, events, timeoutMs),
+    ),
     steerable: true,
     isOptional: () => configuredAddress(url, token) === undefined && !hasFoundLocalMonitor(),
     // Only send unredacted text to a monitor that proves the agent key, never to a configured
@@ -94,10 +101,6 @@ export function createLocalEmitter(options: LocalEmitterOptions): Emitter {
     preview: (request) =>
       configuredAddress(url, token) === undefined ? createPreview(request) : undefined,
   };
-  // The program may crash before the first lookup, or after another user has taken the port.
-  withSyncSend(transport.send, (events, timeoutMs) =>
-    postSync(configuredAddress(url, token) ?? findUnprovenMonitor(), {}, events, timeoutMs),
-  );
   // Deno needs a permission for the host name.
   const host = ignoreErrors(hostname) ?? '';
   return createEmitter({ host: host || 'localhost', ...defined(emitterOptions), transport });

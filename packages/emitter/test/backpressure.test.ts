@@ -214,8 +214,9 @@ it('short flushes still deliver to an endpoint that takes seconds to answer', as
   const { emitter, emit, endpoint, timeOf } = await setUp(3000);
   for (const count of [1, 2]) {
     emit(1);
-    while (endpoint.types.length < count)
+    while (endpoint.types.length < count) {
       await timeOf(emitter.flush({ timeoutMs: 100 }).then(() => delay(systemTimers, 100)));
+    }
   }
   expect(emitter.stats()).toMatchObject({ sent: 2, queued: 0 });
 });

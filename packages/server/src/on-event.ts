@@ -20,10 +20,10 @@ export interface OnEventOptions {
    * is left to finish. Either way, only its own session waits, and you're told through `logger`, or
    * else on the console. To skip an Event, catch the error.
    *
-   * `close` goes on making calls for five seconds, and waits up to 30 for those in progress. So does
-   * a server that has lost its turn. After that, or after a crash, a call may be repeated. The two
-   * can also overlap if a server was frozen or cut off from its database. `close` logs an error if a
-   * restart would lose any calls.
+   * `close` goes on making calls for five seconds, and waits up to 30 for those in progress. So
+   * does a server that has lost its turn. After that, or after a crash, a call may be repeated. The
+   * two can also overlap if a server was frozen or cut off from its database. `close` logs an error
+   * if a restart would lose any calls.
    *
    * Retention doesn't wait: if the log drops an unhandled Event, `logger` gets `replay-evicted`.
    * Events without a session count as one session, and wait only in memory. With a log in memory,

@@ -44,7 +44,8 @@ it.each([
     redact: async (events) =>
       events.map(({ event }) => {
         const context = { agent: event.agent, redactor };
-        return wireEvent({ ...event, ...lowerData(event.type, event.data!, 'redacted', context) });
+        const { capture, data } = lowerData(event.type, event.data!, 'redacted', context);
+        return wireEvent({ ...event, capture, data: data! });
       }),
   });
   const client = connect(await aep.listen(0), { token: TOKEN });

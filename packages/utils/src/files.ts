@@ -46,8 +46,8 @@ export async function freeBytes(path: string): Promise<number | undefined> {
   // Some network file systems report no size.
   if (disk === undefined || disk.blocks === 0) return undefined;
   // `bsize` is only the preferred size of a write, which is 1 MiB in a container's shared folder.
-  const { bavail, bsize, frsize = 0 } = disk as typeof disk & { readonly frsize?: number };
-  return bavail * (frsize || bsize);
+  // Older versions of Node have no `frsize`.
+  return disk.bavail * (disk.frsize || disk.bsize);
 }
 
 /** Resolves to `undefined` if a file operation fails because its path doesn't exist. */

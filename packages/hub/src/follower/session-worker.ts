@@ -97,7 +97,7 @@ export class SessionWorker implements Rereader {
     this.queue = new SessionQueue(session);
   }
 
-  /** Whether it's waiting to retry or for a slow call, so that Events may be taken from the queue. */
+  /** Whether it's waiting for a retry or a slow call, so that Events may be taken from its queue. */
   get isBackingOff(): boolean {
     return this.#backoff !== undefined;
   }
@@ -136,9 +136,9 @@ export class SessionWorker implements Rereader {
         onEmpty();
         return;
       }
-      if (isStopping()) return;
       const failures = await this.#step();
-      if (failures === 0 || isStopping()) continue;
+      if (isStopping()) return;
+      if (failures === 0) continue;
       this.#backoff = new AbortController();
       this.#context.onBackoff();
       if (closing.aborted && log.durable === true && !this.hasUnreplayable) return;
@@ -281,7 +281,7 @@ export class SessionWorker implements Rereader {
       return attempts.failures;
     }
     // It was unloaded during a slow call, so it counts as handled once it's read again.
-    if (this.queue.first !== entry) return 0;
+    if (!Object.is(this.queue.first, entry)) return 0;
     this.#attempts = undefined;
     this.#resize(() => this.queue.shift());
     this.handled += 1;
