@@ -18,7 +18,7 @@ interface Line {
   readonly span: AgentSpan;
 }
 
-/** Keeps the buffered spans in a JSONL file, at the capture level, so that they survive a power cut. */
+/** Keeps the buffered spans in a JSONL file, at the capture level, to survive a power cut. */
 export class SpanJournal {
   readonly #path: string;
   readonly #steps: TraceSteps;
