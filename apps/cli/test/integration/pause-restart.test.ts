@@ -71,6 +71,17 @@ it.each(['metadata', 'none'])(
   180_000,
 );
 
+it('aep resume releases a held call at the level none, and then offers to reopen', async () => {
+  const { aep, hook, reported } = await startTurn('--capture', 'none');
+  await aep.call(['pause', 's1']);
+  const held = hook('PreToolUse', bash());
+  await reported(2);
+  expect((await aep.call(['resume', 's1'])).stdout).toBe('Sent.\n');
+  expect((await held).stdout).toBe('');
+  await reported(3);
+  expect((await aep.call(['resume', 's1'])).stdout).toContain('claude --resume s1');
+}, 180_000);
+
 it("a guardrail's request outlasts a crash, and isn't asked again after Continue", async () => {
   const { hook, connect, reported, restart } = await startTurn('--guardrail-failures', '2');
   for (const call of [bash(), bash()]) {

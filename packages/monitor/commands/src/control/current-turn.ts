@@ -2,6 +2,7 @@ import { OWNER } from '@aepkit/access/internal/principal';
 import { AGENTS } from '@aepkit/agents';
 import { CliError, type EndpointFlags, EXIT, findEndpoint } from '@aepkit/commands';
 import { storedEvents } from '@aepkit/commands/control';
+import type { Session } from '@aepkit/model/api';
 
 import { HistoryClient } from '../client/history-client.js';
 import type { MonitorContext } from '../context.js';
@@ -62,4 +63,23 @@ async function readTurnFromEvents(
     latest = event;
   }
   return latest;
+}
+
+/** At capture level `none`, a turn has no phase, and only its last status's cause shows a pause. */
+export async function hasUnnamedPause(
+  context: MonitorContext,
+  { session, turn }: Session,
+  flags: EndpointFlags,
+): Promise<boolean> {
+  if (turn?.outcome !== 'working') return false;
+  const filter = { type: ['control.pause', 'progress.status'], session };
+  const pauses = new Set<string>();
+  let isPaused = false;
+  for await (const { event } of storedEvents(context, await findEndpoint(context, flags), filter)) {
+    if (event.type === 'control.pause') pauses.add(event.id);
+    else if (event.run === turn.run && event.subject === 'steering') {
+      isPaused = event.data === undefined && pauses.has(event.cause ?? '');
+    }
+  }
+  return isPaused;
 }

@@ -17,7 +17,7 @@ import { HistoryClient } from '../client/history-client.js';
 import { hasTerminal, type MonitorContext } from '../context.js';
 import { choose } from '../prompts.js';
 import { askForSession } from '../sessions/named-session.js';
-import { findCurrentTurn } from './current-turn.js';
+import { findCurrentTurn, hasUnnamedPause } from './current-turn.js';
 import { handOff } from './handoff.js';
 import { sendToSession, sessionCommand } from './send-command.js';
 import { attach, startAndAttach } from './start-agent.js';
@@ -114,7 +114,8 @@ async function resume(context: MonitorContext, id: string, flags: ResumeFlags): 
     AGENTS.has(session.agent) &&
     (history.isOffline || session.phase === undefined || session.phase.name === 'cancelling');
   if (isUnpaused && !hasUnpauseFlag(flags)) {
-    return reopen(context, history, session, flags);
+    const isPaused = !history.isOffline && (await hasUnnamedPause(context, session, flags));
+    if (!isPaused) return reopen(context, history, session, flags);
   }
   const target = await findCurrentTurn(context, session?.session ?? id, flags);
   await sendToSession(context, 'control.resume', { ...target, data: {} }, { flags });

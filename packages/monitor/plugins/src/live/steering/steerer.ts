@@ -321,6 +321,8 @@ export class Steerer implements SessionPart, PausePoints {
       this.#session.pausePoints = undefined;
     }
     turn.phase = 'working';
+    // At capture level `none`, an end with the pause as its cause would read as that pause.
+    if (turn.answer === undefined) turn.cause = undefined;
     turn.cancelTimer();
     release(turn, verdict);
     return this.#report(turn);

@@ -40,6 +40,15 @@ it.each([
   expect(all.map((each) => each.isArmed())).toEqual([true, false, false, false, false]);
 });
 
+it('a pause whose hook was killed stays over after a restart, even without data', async () => {
+  const { session, restart } = await startStage();
+  await session.pause();
+  await (await session.arrive()).abort();
+  for (const event of session.events()) Reflect.set(event, 'data', undefined);
+  await restart('crash');
+  expect(session.isArmed()).toBe(false);
+});
+
 it('a stop stays in effect after a restart', async () => {
   const { session, restart } = await startStage();
   await session.stop();
