@@ -10,9 +10,9 @@ export function listCopies(path: string, kind = /^(?:v\d+|replaced)\.bak/): read
     .map((name) => join(folder, name));
 }
 
-/** Spares a replaced history, which may have the only copy of a pinned session. */
+/** Spares renamed copies, and a replaced history, which may alone have a pinned session. */
 export function deleteUpgradeCopies(path: string, before: number): void {
-  for (const copy of listCopies(path, /^v\d+\.bak/)) {
+  for (const copy of listCopies(path, /^v\d+\.bak(?:-\d+)?$/)) {
     if (statSync(copy).mtimeMs < before) rmSync(copy, { force: true });
   }
 }

@@ -71,6 +71,18 @@ it("an upgrade's copy expires with the sessions of its day, and never without an
   expect(left().sort()).toEqual(['mine', 'replaced', 'v2']);
 });
 
+it.each(['v1.bak.keep', 'v1.bak.gz', 'v1.bak-keep'])(
+  'a copy that was renamed to %s never expires',
+  async (name) => {
+    await using store = await testStore();
+    const { history, path } = store;
+    writeFileSync(`${path}.${name}`, SECRET);
+    utimesSync(`${path}.${name}`, 1000, 1000);
+    await history.prune({ before: 2_000_000 });
+    expect(filesWith(path, SECRET)).toHaveLength(1);
+  },
+);
+
 it('a deletion continues after a crash', async () => {
   await using store = await testStore();
   await fill(store.history, SECRET, SECRET);
