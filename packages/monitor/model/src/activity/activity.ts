@@ -108,13 +108,13 @@ export interface SessionActivity extends Tokens, Work {
   failedCalls: number;
   /** Counts requests to the user, not to a model. */
   requests: number;
-  /** How many `Usage`, `Message`, `Edit` and `Commit` rows were written. */
+  /** Row counts for `Usage`, `Message`, `Edit` and `Commit`. */
   usages: number;
   messages: number;
   edits: number;
   commits: number;
-  /** The rows that sum the tokens of a run's calls, until that run reports its own. */
-  callUsages?: Usage[];
+  /** The tokens of each open run's calls, or null if it has reported its own. */
+  pendingTokens?: { readonly run: string | null; readonly tokens: Tokens | null }[];
   /** Whether any turn, message or call was captured with its text. */
   hasText: boolean;
   /** Time spent in tools. Concurrent calls count separately. */

@@ -37,7 +37,7 @@ import {
   setTurnEnd,
   startTurn,
 } from './turns.js';
-import { addCallUsage, addUsage } from './usage.js';
+import { addCallUsage, addUsage, settleUsage } from './usage.js';
 import { plainType, UNREPORTED } from './vendor-events.js';
 
 /**
@@ -239,6 +239,9 @@ function markIdle({ activity, time }: Step): void {
 
 function endSession(step: Step): void {
   endOpenTurns(step);
+  for (const { run } of step.activity.pendingTokens ?? []) {
+    settleUsage(run === null ? step : { ...step, event: { ...step.event, run } });
+  }
   for (const request of step.activity.openRequests) settleRequest(step, request, 'dismissed');
   step.activity.endedAt = step.time;
   step.activity.busyAt = 0;
@@ -263,16 +266,19 @@ function finishRun(step: Step): void {
   endTurn(step, 'finished');
   addAnswer(step);
   addUsage(step);
+  settleUsage(step);
 }
 
 /** At capture level `none`, only the subject reveals a crash. */
 function failRun(step: Step): void {
   const isCrash = (stringAt(step.data, 'reason') ?? step.event.subject) === 'crashed';
   endTurn(step, isCrash ? 'crashed' : classifyError(step.data));
+  settleUsage(step);
 }
 
 function cancelRun(step: Step): void {
   endTurn(step, step.event.subject === UNREPORTED ? 'unfinished' : 'cancelled');
+  settleUsage(step);
 }
 
 function handleToolUse(step: Step): void {

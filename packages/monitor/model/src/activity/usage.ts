@@ -2,13 +2,13 @@ import type { JsonValue } from '@aepkit/envelope';
 
 import { memberAt, numberAt, type Step, stringAt } from './activity.js';
 import { findBranchAt } from './project.js';
-import type { Tokens, Usage } from './rows.js';
+import { NO_TOKENS, type Tokens, type Usage } from './rows.js';
 import { findTurn } from './turns.js';
 
 /** Any further models in an Event are ignored. */
 const MAX_MODELS = 100;
-/** How many runs can still replace their calls' tokens with their own. */
-const MAX_CALL_USAGES = 20;
+/** Beyond this, the oldest run loses its calls' tokens. */
+const MAX_PENDING_RUNS = 100;
 
 /** Handles the usage in `run.finished`, and `x.*.run.usage` from a transcript or plugin. */
 export function addUsage(step: Step): void {
@@ -16,59 +16,56 @@ export function addUsage(step: Step): void {
   // `@aepkit/emitter` reports each response, and repeats the totals for other consumers.
   if (memberAt(data, 'aepkit.itemized') === true) return;
   const cost = numberAt(data, 'cost', 'total');
-  for (const [index, part] of readModelUsages(data).entries()) {
+  const parts = readModelUsages(data);
+  // Without a turn, only a pending null remembers that this run has reported.
+  const lacksTurn = step.event.run !== undefined && findTurn(step) === undefined;
+  for (const [index, part] of parts.entries()) {
     // The first row carries the whole cost. The others get 0, so that nobody estimates theirs.
     const rowCost = index > 0 && cost !== null ? 0 : cost;
     // Most hooks report neither tokens nor cost.
     if (!hasTokens(part) && !rowCost) continue;
-    const ofCalls = takeCallUsage(step);
-    if (ofCalls !== undefined && !hasTokens(part)) addTokens(part, ofCalls);
-    addRow(step, part, rowCost, ofCalls?.number);
+    const ofCalls = swapPending(step, lacksTurn ? null : undefined);
+    if (ofCalls && !parts.some(hasTokens)) addTokens(part, ofCalls);
+    addRow(step, part, rowCost);
   }
 }
 
-/**
- * Handles the tokens in `tool.completed`. A run's own usage may include them, so they're summed in
- * one row, which that usage replaces.
- */
+/** Handles the tokens in `tool.completed`. They wait, as the run's own usage may include them. */
 export function addCallUsage(step: Step): void {
-  const { activity } = step;
   const part = toModelUsage(readTurnTotals(step.data));
-  if (!hasTokens(part)) return;
-  const earlier = takeCallUsage(step);
-  const turn = findTurn(step);
-  if (turn !== undefined && hasTokens(turn)) return;
-  if (earlier !== undefined) addTokens(part, earlier);
-  const row = addRow(step, part, null, earlier?.number);
-  activity.callUsages = [...(activity.callUsages ?? []), row].slice(-MAX_CALL_USAGES);
+  if (!hasTokens(part) || hasTokens(findTurn(step) ?? NO_TOKENS)) return;
+  const earlier = swapPending(step, part);
+  if (earlier === null) swapPending(step, null);
+  else addTokens(part, earlier ?? NO_TOKENS);
 }
 
-/** Takes the tokens of a run's calls out of the totals, and returns their row. */
-function takeCallUsage(step: Step): Usage | undefined {
+/** Counts the tokens of a run's calls, if it has ended without reporting its own. */
+export function settleUsage(step: Step): void {
+  const ofCalls = swapPending(step, undefined);
+  if (ofCalls) addRow(step, { ...toModelUsage(null), ...ofCalls }, null);
+}
+
+/** Replaces or removes a run's entry in `pendingTokens`, and returns what it had. */
+function swapPending(step: Step, tokens: Tokens | null | undefined): Tokens | null | undefined {
   const { activity, event } = step;
-  const turn = findTurn(step);
-  const { callUsages = [] } = activity;
-  const row = callUsages.find((each) =>
-    each.turn === null ? each.run === (event.run ?? null) : each.turn === turn?.number,
-  );
-  if (row === undefined) return undefined;
-  activity.callUsages = callUsages.filter((each) => each !== row);
-  addTokens(activity, row, -1);
-  if (turn?.number === row.turn) addTokens(turn, row, -1);
-  return row;
+  const { pendingTokens = [] } = activity;
+  const run = event.run ?? findTurn(step)?.run ?? null;
+  const others = pendingTokens.filter((each) => each.run !== run);
+  if (tokens !== undefined) others.push({ run, tokens });
+  if (others.length === 0) delete activity.pendingTokens;
+  else activity.pendingTokens = others.slice(-MAX_PENDING_RUNS);
+  return pendingTokens.find((each) => each.run === run)?.tokens;
 }
 
-/** @param replaced the number of a row to overwrite */
-function addRow(step: Step, part: ModelUsage, cost: number | null, replaced?: number): Usage {
+function addRow(step: Step, part: ModelUsage, cost: number | null): void {
   const { activity, data, time } = step;
   const turn = findTurn(step);
-  // A replaced row counts too, since readers cache costs by this number.
   activity.usages += 1;
   // Some agents name their model only here.
   activity.model ??= part.model;
   const row: Usage = {
     ...part,
-    number: replaced ?? activity.usages,
+    number: activity.usages,
     turn: turn?.number ?? null,
     run: step.event.run ?? null,
     time,
@@ -79,10 +76,9 @@ function addRow(step: Step, part: ModelUsage, cost: number | null, replaced?: nu
   };
   step.changed({ kind: 'usage', row });
   addTokens(activity, part);
-  if (turn === undefined) return row;
+  if (turn === undefined) return;
   addTokens(turn, part);
   step.changed({ kind: 'turn', row: turn });
-  return row;
 }
 
 /** `inputTokens` already includes cached tokens. */
@@ -90,12 +86,12 @@ function hasTokens({ inputTokens, outputTokens }: Tokens): boolean {
   return inputTokens + outputTokens > 0;
 }
 
-/** Adds the counts in `part` to `total`, in place. A `sign` of -1 subtracts them. */
-export function addTokens(total: Tokens, part: Tokens, sign: 1 | -1 = 1): void {
-  total.inputTokens += sign * part.inputTokens;
-  total.outputTokens += sign * part.outputTokens;
-  total.cacheReadTokens += sign * part.cacheReadTokens;
-  total.cacheWriteTokens += sign * part.cacheWriteTokens;
+/** Adds the counts in `part` to `total`, in place. */
+export function addTokens(total: Tokens, part: Tokens): void {
+  total.inputTokens += part.inputTokens;
+  total.outputTokens += part.outputTokens;
+  total.cacheReadTokens += part.cacheReadTokens;
+  total.cacheWriteTokens += part.cacheWriteTokens;
 }
 
 type ModelUsage = Pick<Usage, keyof Tokens | 'model' | 'tier' | 'requests' | 'cacheWrite1hTokens'>;

@@ -338,6 +338,35 @@ describe('usage', () => {
     expect([activity.inputTokens, activity.recentTurns[0]?.inputTokens]).toEqual([tokens, tokens]);
   });
 
+  it.each([
+    'x.aepkit.run.usage tool.completed run.finished',
+    'tool.completed x.aepkit.run.usage tool.completed run.finished',
+    'run.started tool.completed run.failed',
+    'run.started tool.completed run.cancelled session.ended',
+    'run.started tool.completed session.ended',
+  ])('tokens count once in %s', (types) => {
+    const event = writer();
+    const events = types.split(' ').map((type) => {
+      const data = /usage|tool/.test(type) ? { 'gen_ai.usage.input_tokens': 10 } : {};
+      return event(type, type === 'session.ended' ? {} : { run: 'r', data });
+    });
+    expect(read(events).activity.inputTokens).toBe(10);
+  });
+
+  it.each([{}, { 'gen_ai.usage.input_tokens': 10 }])(
+    'tokens count once in 25 concurrent runs that end with %j',
+    (data) => {
+      const event = writer();
+      const runs = Array.from({ length: 25 }, (_, index) => `r${index}`);
+      const calls = runs.flatMap((run) => [
+        event('run.started', { run }),
+        event('tool.completed', { run, data: { 'gen_ai.usage.input_tokens': 10 } }),
+      ]);
+      const ends = runs.map((run) => event('run.finished', { run, data }));
+      expect(read([...calls, ...ends]).activity.inputTokens).toBe(250);
+    },
+  );
+
   it("a call's tokens don't count once its run has reported some", () => {
     const event = writer();
     const { activity } = read([
