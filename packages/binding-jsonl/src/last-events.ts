@@ -11,7 +11,7 @@ const STEP_BYTES = 4 * CHUNK_BYTES;
 
 /**
  * Finds the Events that `last` asks for, before the line that starts at `offset`. Returns the
- * offset to read on from, and those of them that come before it.
+ * offset to read on from, and those of them that come before it. A repeated line counts once.
  */
 export async function findLastEvents(
   file: FileHandle,
@@ -20,14 +20,24 @@ export async function findLastEvents(
 ): Promise<{ events: JsonlItem[]; offset: number }> {
   const { count = 0, matches } = last ?? {};
   const events: JsonlItem[] = [];
+  const seen = new Set<string>();
+  const counts = (item: JsonlItem): boolean => {
+    if (item.type !== 'event' || matches?.(item) === false || seen.has(item.json)) return false;
+    seen.add(item.json);
+    return true;
+  };
   let hasProblems = false;
   for (let end = offset; end > 0 && events.length < count && signal?.aborted !== true;) {
     const start = await lastLineStart(file, end - STEP_BYTES);
     const batches = readJsonlBatches(readChunks(file, start, end), { maxLineBytes, offset: start });
     let items: JsonlItem[] = [];
     for await (const batch of batches) items = items.concat(batch);
-    const found = items.filter((item) => item.type === 'event' && matches?.(item) !== false);
-    events.push(...found.reverse().slice(0, count - events.length));
+    events.push(
+      ...items
+        .reverse()
+        .filter(counts)
+        .slice(0, count - events.length),
+    );
     hasProblems ||= items.some(isProblem);
     end = start;
   }

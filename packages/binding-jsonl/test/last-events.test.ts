@@ -50,8 +50,16 @@ describe('the last Events of a file', () => {
           const bytes = Buffer.from(mark + all.map((text) => text + end).join(''));
           writeFileSync(path, bytes);
           const matches = ({ event }: WireEvent): boolean => !isFiltered || event.id === 'a';
+          // A repeated line counts once, at its last place.
           const select = (items: readonly (JsonlItem | FollowItem)[]): number[] =>
-            items.flatMap((item) => (item.type === 'event' && matches(item) ? [item.start] : []));
+            items
+              .filter((item) => item.type === 'event')
+              .filter(matches)
+              .filter(
+                (item, index, found) =>
+                  found.findLastIndex(({ json }) => json === item.json) === index,
+              )
+              .map(({ start }) => start);
           const full = await Array.fromAsync(readJsonl([bytes], { maxLineBytes: 400_000 }));
           const starts = select(full);
           const expected = starts.slice(Math.max(0, starts.length - count));

@@ -371,6 +371,8 @@ async function takeLast(
 ): Promise<WireEvent[]> {
   let buffer: WireEvent[] = [];
   const trimBuffer = (): WireEvent[] => {
+    // A repeated line mustn't take another Event's place.
+    buffer = [...new Map(buffer.map((wire) => [wire.json, wire])).values()];
     if (byTime) buffer.sort((a, b) => Date.parse(a.event.time) - Date.parse(b.event.time));
     return buffer.slice(Math.max(0, buffer.length - count));
   };

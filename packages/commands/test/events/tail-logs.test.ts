@@ -181,6 +181,22 @@ describe('aep tail FILE', () => {
     );
   });
 
+  it.each(['', 'not JSON\n'])('tail -n counts a repeated line once, before %j', async (rest) => {
+    await using home = await tempDir();
+    const log = home.file('s.jsonl');
+    const events = buildSession(3);
+    writeFileSync(log, text([...events, events[2]!, events[2]!]) + rest);
+    const { stdout } = await aepIn(home.path).run([
+      'tail',
+      log,
+      '--json',
+      '--no-follow',
+      '-n',
+      '2',
+    ]);
+    expect(ids(stdout)).toEqual(idsOf(events.slice(1)));
+  });
+
   it('tail repeats nothing of a slow copy, but shows a new Event at an old position', async () => {
     await using home = await tempDir();
     const log = home.file('s.jsonl');
