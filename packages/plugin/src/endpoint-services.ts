@@ -83,3 +83,6 @@ export interface RouteRejection {
 /** Lets a plugin listen for denied requests to any `Host.route`. */
 export const ROUTE_REJECTIONS: Service<(listener: (rejection: RouteRejection) => void) => void> =
   defineService('@aepkit/plugin/route-rejections');
+
+/** Starts the id of a notice about a refused link, which is how `aep status` picks them. */
+export const REFUSED_LINK_PREFIX = 'upstream-refused-';

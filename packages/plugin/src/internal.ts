@@ -2,6 +2,7 @@ export {
   type EditableSetting,
   FILE_RELOADS,
   type FileReload,
+  REFUSED_LINK_PREFIX,
   ROUTE_REJECTIONS,
   type RouteRejection,
   SERVICE_WORKERS,

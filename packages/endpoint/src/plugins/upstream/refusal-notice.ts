@@ -1,7 +1,6 @@
 import type { Notices } from '@aepkit/plugin';
+import { REFUSED_LINK_PREFIX } from '@aepkit/plugin/internal';
 
-/** `aep status` picks these notices by their id. */
-const ID_PREFIX = 'upstream-refused-';
 /** A notice expires after a week, while a refusal can last longer. */
 const RENEW_MS = 86_400_000;
 
@@ -16,7 +15,7 @@ export class RefusalNotice {
   /** @param index the upstream's place in the settings */
   constructor(notices: Notices, url: string, index: number) {
     this.#notices = notices;
-    this.#id = `${ID_PREFIX}${index}`;
+    this.#id = `${REFUSED_LINK_PREFIX}${index}`;
     this.#url = url;
   }
 
@@ -39,6 +38,6 @@ export class RefusalNotice {
 
 /** Call this when no link is running, since the next start may have other upstreams. */
 export async function clearRefusals(notices: Notices): Promise<void> {
-  const refusals = notices.list().filter(({ id }) => id.startsWith(ID_PREFIX));
+  const refusals = notices.list().filter(({ id }) => id.startsWith(REFUSED_LINK_PREFIX));
   await Promise.all(refusals.map(({ id }) => notices.remove(id)));
 }
