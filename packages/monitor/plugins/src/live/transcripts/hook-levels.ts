@@ -25,6 +25,8 @@ interface Levels {
 export class HookLevels {
   /** By run, in the order that they were reported. */
   readonly #turns = new Map<string, Levels>();
+  /** When no hooks were reporting: before their first call, and after each end of the session. */
+  readonly #gaps = [{ from: -Infinity, to: Infinity }];
   #start: Levels | undefined;
 
   add(event: AepEvent): void {
@@ -32,31 +34,39 @@ export class HookLevels {
     const level = captureOf(event);
     const time = timeMs(event.time);
     if (type === 'session.started') this.#start = { run: level, time };
+    if (plainType(type) === 'session.ended') this.#gaps.push({ from: time, to: Infinity });
     const category = WITNESSES.get(type);
+    if (category !== undefined || type === 'session.started') {
+      for (const gap of this.#gaps) gap.to = Math.min(gap.to, time);
+    }
     if (category === undefined || run === undefined) return;
     const turn: Levels = this.#turns.get(run) ?? { time };
     if (captureRank(level) >= captureRank(turn[category] ?? 'none')) turn[category] = level;
     this.#turns.set(run, turn);
   }
 
-  /** Lowers a transcript's Event. Those from before the first hook call stay as they are. */
+  /** Lowers a transcript's Event. Those from a time without hooks stay as they are. */
   limit(event: AepEvent): AepEvent {
     const level = this.#findLevel(event) ?? 'full';
     return captureRank(captureOf(event)) > captureRank(level) ? gate(event, level).event : event;
   }
 
   #findLevel({ type, run = '', time }: AepEvent): Capture | undefined {
-    const turn = this.#turns.get(run) ?? this.#findTurnAt(timeMs(time));
-    if (turn === undefined) return undefined;
     const [category] = plainType(type).split('.');
+    const turn = this.#turns.get(run) ?? this.#findTurnAt(timeMs(time), category);
+    if (turn === undefined) return undefined;
     // The default level keeps a session's title and folder, but no prompt.
     if (category === 'session') return this.#start?.run ?? turn.run;
     return category === 'tool' ? (turn.tool ?? turn.run) : (turn.run ?? turn.tool);
   }
 
-  #findTurnAt(time: number): Levels | undefined {
+  #findTurnAt(time: number, category: string | undefined): Levels | undefined {
+    // A later title can still describe the turns that hooks reported.
+    const gaps = category === 'session' ? this.#gaps.slice(0, 1) : this.#gaps;
+    if (gaps.some(({ from, to }) => time > from + MATCH_WINDOW_MS && time < to - MATCH_WINDOW_MS)) {
+      return undefined;
+    }
     const turns = [...this.#turns.values()];
-    if (time < ((this.#start ?? turns[0])?.time ?? Infinity) - MATCH_WINDOW_MS) return undefined;
     return turns.findLast((each) => each.time <= time) ?? turns[0] ?? this.#start;
   }
 }

@@ -27,6 +27,7 @@ type SessionHistory = Pick<History, 'events' | 'storedIds' | 'deletedPosition'>;
 const TYPES = [
   'session.started',
   'session.compacted',
+  'session.ended',
   'run.started',
   'run.finished',
   'run.failed',
@@ -40,6 +41,7 @@ const VENDOR_TYPES: readonly VendorName[] = [
   'tool.unfinished',
   'run.usage',
   'session.named',
+  'session.ended',
   'message.submitted',
   'message.replied',
   'run.continued',

@@ -142,7 +142,8 @@ it.each([
     s.file,
     [s.user(-100, 'Before hooks'), s.answer(-99)],
     [s.user(0, 'Go', { promptId }), call(s, 1, 'Bash', { command: 'ls missed' }, {}), s.answer(11)],
-    shell(s, 20, 'ls typed', 'a'),
+    shell(s, 2, 'ls typed', 'a'),
+    [s.user(100, 'After hooks'), s.answer(101)],
   );
   await runImport();
   await api.call('POST /api/import', { body: { capture: 'redacted' } });
@@ -150,5 +151,6 @@ it.each([
 
   const { turns, calls } = await show(s);
   expect(turns.map(({ prompt }) => prompt)).toContain('Before hooks');
+  expect(turns.map(({ prompt }) => prompt)).toContain('After hooks');
   expect(calls.map(({ text }) => text)).toEqual(hasText ? ['ls missed', 'ls typed'] : [null, null]);
 });
