@@ -143,16 +143,17 @@ it('usage is reported per response, and in total at the end of the run', async (
     run.usage({ model: 'm', inputTokens: Number.NaN });
     run.usage({ model: 'n', inputTokens: 10, costUsd: 0.5 });
   });
-  const [, first, , end] = await sent();
+  const [, first, second, end] = await sent();
   expect(first).toMatchObject({
     type: 'x.aepkit.run.usage',
     data: { models: [{ model: 'm', input: 100, output: 5, cache_read: 80 }], cost: { total: 1 } },
   });
   expect(end?.data).toMatchObject({
     'gen_ai.usage.input_tokens': 110,
-    'gen_ai.usage.output_tokens': 5,
     cost: { currency: 'USD', total: 1.5 },
   });
+  // One response's output is unknown, and so is the total.
+  expect(JSON.stringify([second?.data, end?.data])).not.toContain('output');
   expect(issues).toMatchObject([{ error: { path: '$.inputTokens' } }]);
 });
 

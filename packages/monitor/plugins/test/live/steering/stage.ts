@@ -26,7 +26,7 @@ const agents = await Promise.all([...AGENTS.values()].map((load) => load()));
  * The steering plugin with real adapters, and fakes for everything else. Of the agents, Claude Code
  * stops at a pause point, OpenCode through its plugin, and Qwen Code can only be paused.
  */
-export function createStage() {
+function createStage() {
   const clock = fakeClock();
   const adapters = new Map(
     agents.map(({ adapter }) => [adapter.agent, adapter.create({ host: 'box' })]),
