@@ -64,6 +64,8 @@ export interface Principal {
   readonly authenticated: boolean;
   /** The highest capture level the caller can read, if it's limited. */
   readonly ceiling?: Capture | undefined;
+  /** @internal Set for a plugin that only offers Allow if it shows all of the stored question. */
+  readonly checksShownText?: true;
   /** Restricts which Events the caller can send, read and control. Enforced by the hub. */
   readonly only?: CallerRestriction | undefined;
   /** Identifies the configured token. A new token with the same name gets a different id. */

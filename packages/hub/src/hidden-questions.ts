@@ -109,7 +109,7 @@ export class HiddenQuestions {
 
     const open = await callLog(() => this.#open.find(session, subject));
     const questions = open.filter((question) => mayAllow(question.event, data?.answer));
-    const copies = await this.#lowerFor(caller, questions);
+    const copies = caller.checksShownText ? questions : await this.#lowerFor(caller, questions);
     return copies.every((copy) => this.#canSee(copy.event, caller)) ? undefined : DENY_ONLY;
   }
 

@@ -20,6 +20,7 @@ const PRINCIPAL = {
   authenticated: true,
   // A notification shows only the stored prompt, so it cannot allow a call that needs its preview.
   ceiling: 'redacted' as const,
+  checksShownText: true as const,
 };
 /** How many of a session's latest requests to search for the one that was answered. */
 const RECENT_REQUESTS = 200;

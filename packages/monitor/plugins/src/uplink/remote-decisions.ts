@@ -24,6 +24,7 @@ const CENTRAL_MONITOR: Principal = {
   authenticated: true,
   // People there only see what the uplink sent, so they can't allow a call that needs a preview.
   ceiling: 'redacted',
+  checksShownText: true,
 };
 /** The hub only accepts commands from a connection, so fake one that can't receive any. */
 const PEER: PeerConnection = {

@@ -601,6 +601,13 @@ it('a notification has no secret of its session, even at the level full, and the
   await second;
 });
 
+it('a call without a secret can be allowed at the level full', async () => {
+  await useWebhook({ 'notify-text': true, capture: 'full' });
+  const agent = ask('harmless', 'make docs');
+  await press((await server.next()).json.buttons.find(({ label }) => label === 'Allow'));
+  expect(await agent).toContain('allow');
+});
+
 it("a request whose agent isn't connected keeps its buttons, since it may reconnect", async () => {
   await useWebhook({ 'notify-text': true });
   const options = ['allow', 'deny'].map((id) => ({ id, label: id }));
