@@ -9,6 +9,7 @@ it.each([
   ['cp ~/a "/home/kim/b" --to=/home/kim', 'cp ~/a "~/b" --to=~'],
   [String.raw`"ls\n/home/kim/run"`, String.raw`"ls\n~/run"`],
   ['open file:///home/kim/a', 'open file://~/a'],
+  ['PYTHONPATH=$PYTHONPATH:/home/kim/lib make', 'PYTHONPATH=$PYTHONPATH:~/lib make'],
   ['删除/home/kim。', '删除~。'],
 ])("~ for the agent's own home hides nothing: %s", (original, shown) => {
   expect(hidesText(original, shown, '/home/kim')).toBe(false);
@@ -26,6 +27,7 @@ it.each([
   ['rm /var/home/kim/a', 'rm ~/a'],
   ['rm /Home/Kim/a', 'rm ~/a'],
   ['mv /home/kim/a /home/bob/a', 'mv ~/a ~/a'],
+  ['PATH=/bin scp a db:/home/kim/a', 'PATH=/bin scp a db:~/a'],
   ['scp a db:/home/kim/a', 'scp a db:~/a'],
   [String.raw`rm /home/kim\ 2/a`, String.raw`rm ~\ 2/a`],
   [String.raw`"rm /home/kim\\ 2"`, String.raw`"rm ~\\ 2"`],
