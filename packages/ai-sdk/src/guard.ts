@@ -114,9 +114,10 @@ async function judgeByAll(all: readonly Rules[], call: NestedCall): Promise<Judg
  * with its name, `ask: true` and a function apply all the same.
  */
 function findTools({ tools = {} }: Rules, { toolName, execute }: NestedCall): ToolSet {
-  const same = Object.entries(tools).filter(
-    ([name, tool]) => name === toolName || unwrap(tool.execute) === unwrap(execute),
-  );
+  const same = Object.entries(tools)
+    .filter(([name, tool]) => name === toolName || unwrap(tool.execute) === unwrap(execute))
+    // A tool without `execute` is never asked about, but this call is going to run.
+    .map(([name, tool]) => [name, { ...tool, execute: tool.execute ?? execute } as Tool] as const);
   return {
     ...(toolName !== undefined && { [toolName]: { execute } as Tool }),
     ...Object.fromEntries(same),

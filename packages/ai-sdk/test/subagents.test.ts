@@ -114,6 +114,18 @@ describe.each(FUNCTIONS)('%s', (_, generate) => {
     expect(spy).not.toHaveBeenCalled();
   });
 
+  it("a subagent's call is asked about even if the parent's tool of that name can't run", async () => {
+    const { emitter, session, find, respond } = await openSession();
+    const own = refunding();
+    const { settings } = delegating(() => ({ tools: own.settings.tools, ...observe({ emitter }) }));
+    const tools = { ...settings.tools, refund: tool({ inputSchema }) };
+    const observed = observe({ session, ask: ({ toolName }) => toolName === 'refund' });
+    const result = generate({ ...settings, tools, ...observed });
+    await respond(await find('attention.requested'), 'deny');
+    await result;
+    expect(own.spy).not.toHaveBeenCalled();
+  });
+
   it.each([
     [ask, 0],
     [[], 1],
