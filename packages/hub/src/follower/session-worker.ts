@@ -223,7 +223,8 @@ export class SessionWorker implements Rereader {
 
   /** Makes one call or one read. Returns how often the call has failed, or 0. */
   async #step(): Promise<number> {
-    const { limitCalls, limitRetries, requestRead } = this.#context;
+    const { limitCalls, limitRetries, requestRead, isStopping } = this.#context;
+    if (isStopping()) return 0;
     const entry = this.queue.first;
     if (entry === undefined) {
       requestRead(this);
