@@ -27,7 +27,7 @@ it.each([
   ['rm /var/home/kim/a', 'rm ~/a'],
   ['rm /Home/Kim/a', 'rm ~/a'],
   ['mv /home/kim/a /home/bob/a', 'mv ~/a ~/a'],
-  ['PATH=/bin scp a db:/home/kim/a', 'PATH=/bin scp a db:~/a'],
+  ['make DEST_PATH=db:/home/kim/a', 'make DEST_PATH=db:~/a'],
   ['scp a db:/home/kim/a', 'scp a db:~/a'],
   [String.raw`rm /home/kim\ 2/a`, String.raw`rm ~\ 2/a`],
   [String.raw`"rm /home/kim\\ 2"`, String.raw`"rm ~\\ 2"`],
