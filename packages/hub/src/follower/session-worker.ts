@@ -97,7 +97,7 @@ export class SessionWorker implements Rereader {
     this.queue = new SessionQueue(session);
   }
 
-  /** Whether it's waiting for a retry or a slow call, so that Events may be taken from its queue. */
+  /** Whether it's waiting for a retry or a slow call, so that its queue may be unloaded. */
   get isBackingOff(): boolean {
     return this.#backoff !== undefined;
   }
