@@ -97,7 +97,8 @@ export async function explainUnreachable(
 export function explainFailure(outcome: Exclude<CommandOutcome, { type: 'accepted' }>): string {
   const reason = explainOutcome(outcome);
   if (outcome.type !== 'refused') return `${reason}. Check its terminal`;
-  return outcome.code === 'unauthorized'
+  // A hidden request and a command policy have that code too, and no token helps there.
+  return outcome.code === 'unauthorized' && reason.includes('token')
     ? `${reason}. To create a token, run: aep access create-token NAME --scope observe control`
     : `${reason}. You can also use the agent's terminal`;
 }

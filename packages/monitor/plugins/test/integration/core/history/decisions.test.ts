@@ -161,7 +161,7 @@ describe('a decision', () => {
   });
 
   it('allows a call with a preview only if the caller may read the preview', async () => {
-    const { agent, ask, decide, decideUnderCeiling } = await start();
+    const { endpoint, agent, ask, decide, decideUnderCeiling } = await start();
     const [first, second] = [
       await ask({ [SHOWN_IN]: 'preview' }),
       await ask({ [SHOWN_IN]: 'preview' }),
@@ -170,6 +170,11 @@ describe('a decision', () => {
     await expect(decideUnderCeiling(first, 'allow')).rejects.toMatchObject({ code: 'not-shown' });
     expect(agent.commands).toEqual([]);
     expect(await decideUnderCeiling(first, 'deny')).toMatchObject({ type: 'accepted' });
+    // Nobody holds a preview yet.
+    expect(await decide(second)).toMatchObject({
+      detail: expect.stringMatching(/only deny it here.*terminal$/) as string,
+    });
+    endpoint.host.hub.hiddenQuestions.hasPreview = () => true;
     expect(await decide(second)).toBe('accepted');
   });
 
