@@ -8,6 +8,7 @@ import { selfSigned } from '@aepkit/testkit';
 import { hasChromium, launchBrowser, NO_CHROMIUM } from '@aepkit/testkit/browser';
 import { fakeTailscale, TAILNET_HOST } from '@aepkit/testkit/phone';
 import { needs, skipUnless } from '@aepkit/testkit/system';
+import { ignoreErrors } from '@aepkit/utils';
 import { expect, onTestFinished, vi } from 'vitest';
 
 import { it } from '../browser/support/fixtures.js';
@@ -18,7 +19,8 @@ skipUnless(hasChromium, NO_CHROMIUM);
 /** Opens a browser whose requests go wherever `findTarget` says, or fail without a target. */
 async function openPhone(findTarget: () => string | undefined) {
   const tunnel = createServer(selfSigned(TAILNET_HOST), (incoming, response) => {
-    const target = findTarget();
+    // A tab can still poll while Tailscale's state is being written, or after it was removed.
+    const target = ignoreErrors(findTarget);
     if (target === undefined) return void response.destroy();
     const headers = { ...incoming.headers, 'x-forwarded-for': '100.64.0.2' };
     const options = { method: incoming.method, headers, agent: false };
