@@ -230,7 +230,7 @@ describe('a permission prompt that waits for an answer', { timeout: 60_000 }, ()
       'metadata',
       false,
     ]);
-    expect(await desk.answer(request, { text: 'not on a Friday' })).toMatchObject({
+    expect(await desk.answer(request, { option: 'deny', text: 'not on a Friday' })).toMatchObject({
       type: 'accepted',
     });
     const { code, stdout } = await held.exit;

@@ -45,7 +45,7 @@ it('SIGHUP says why it could not read redact-file again', async () => {
     await writeFile(file, `blue-horse\n${'x'.repeat(9000)}`);
     process.child.kill('SIGHUP');
     const [line] = await process.output(/reloaded its settings.*\n/);
-    expect(line).toMatch(/, but cannot load new secrets.*: line 2 is longer than 8192 characters/);
+    expect(line).toMatch(/may not be removed: line 2 of redact-file is longer than 8192/);
   } finally {
     await process.stop();
   }

@@ -146,7 +146,7 @@ describe('a guide', () => {
   it('exports every Event, though the broker is down and the collector is killed', async () => {
     const { dir, withPorts, read, openTerminal } = await createReader();
     const { sh, js } = await read('export.md');
-    const [startBroker, startCollector] = sh[0]!.split('\n');
+    const [, startBroker, startCollector] = sh[0]!.split('\n');
     await writeFile(dir.file('export.mjs'), js[0]!);
     await writeFile(dir.file('read.mjs'), await withPorts(READ_EXPORT));
     const exported = async () => {

@@ -207,7 +207,7 @@ it('no client can allow a command without text, and each can deny it', async () 
   for (const answer of [{ option: 'allow' }, { text: 'Allow' }]) {
     expect(await asked.command(answer)).toMatchObject({
       type: 'rejected',
-      detail: expect.stringContaining('terminal') as string,
+      detail: expect.stringContaining('only deny it here') as string,
     });
   }
   await asked.decide({ option: 'deny' });
@@ -220,7 +220,7 @@ it('a new file can be allowed only where its preview is, and is never stored', a
   expect(await (await call(central, asked.previewPath)).json()).toEqual({ preview: null });
   await expect
     .poll(() => asked.command({ option: 'allow' }, central), PATIENT)
-    .toMatchObject({ type: 'rejected', reason: 'invalid' });
+    .toMatchObject({ detail: expect.stringContaining('only deny it here') as string });
 
   expect(await (await call(laptop, asked.previewPath)).json()).toMatchObject({
     preview: { blocks: [{ type: 'create', text: 'papaya' }] },

@@ -329,13 +329,15 @@ describe('a permission prompt that waits', () => {
   it.each(['none', 'metadata', 'redacted', 'full'] as const)(
     'a pending approval is answered at the capture level %s, and no content above that level is stored [C-015]',
     async (ceiling) => {
+      // The hub lets only a denial through to a request that's marked as partly hidden.
+      const isMarked = ceiling === 'metadata' || ceiling === 'redacted';
       await bench(
         async (fixture) => {
           const { request, answer } = await fixture.hold(
             asks({ tool_input: { command: 'echo AKIAIOSFODNN7EXAMPLE hunter-two' } }),
           );
           expect(await fixture.answer(request!, { option: 'perhaps' })).toMatchObject({
-            type: 'rejected',
+            type: isMarked ? 'refused' : 'rejected',
           });
           expect(
             await fixture.answer(request!, {
@@ -352,7 +354,7 @@ describe('a permission prompt that waits', () => {
             ({ agent, type }) => agent === 'claude-code' && type !== 'run.finished',
           );
           // At `none` the ack does not say that the answer was a denial, so nothing confirms it.
-          expect(made).toHaveLength(ceiling === 'none' ? 3 : 5);
+          expect(made).toHaveLength({ none: 3, metadata: 4, redacted: 4, full: 5 }[ceiling]);
           expect(
             made
               .flatMap((event) => [...validatePayload(event), ...checkEmission(event)])
@@ -361,7 +363,7 @@ describe('a permission prompt that waits', () => {
           const text = JSON.stringify(made);
           expect(text.includes('AKIAIOSFODNN7EXAMPLE')).toBe(ceiling === 'full');
           expect(text.includes('hunter-two')).toBe(ceiling === 'full' || ceiling === 'redacted');
-          expect(text.includes('"reason":"invalid"')).toBe(ceiling !== 'none');
+          expect(text.includes('"reason":"invalid"')).toBe(ceiling === 'full');
           const validator = new StreamValidator();
           expect(
             [...fixture.events.flatMap((event) => validator.push(event))].filter(
