@@ -118,7 +118,7 @@ describe.each(FUNCTIONS)('%s', (_, generate) => {
     const { emitter, session, find, respond } = await openSession();
     const own = refunding();
     const { settings } = delegating(() => ({ tools: own.settings.tools, ...observe({ emitter }) }));
-    const tools = { ...settings.tools, refund: tool({ inputSchema }) };
+    const tools = { ...settings.tools, refund: { inputSchema } };
     const observed = observe({ session, ask: ({ toolName }) => toolName === 'refund' });
     const result = generate({ ...settings, tools, ...observed });
     await respond(await find('attention.requested'), 'deny');
