@@ -46,6 +46,10 @@ export function followChanges(): void {
   setInterval(tick, 1000);
   const tabs = new BroadcastChannel(getSource().name());
   channel = tabs;
+  // The other tabs have to be refused too, before a phone's tunnel closes.
+  needsPairing.subscribe((isRefused) => {
+    if (isRefused) tabs.postMessage({ reload: true });
+  });
   let stream = connect(tabs);
   let timer: ReturnType<typeof setTimeout> | undefined;
   const onVisibilityChange = (): void => {
@@ -119,8 +123,6 @@ async function readForAllTabs(
       // Every failure is handled the same way: report it below, back off and reconnect.
     }
     if (isStopped()) return;
-    // The other tabs are then refused too.
-    if (needsPairing.value) tabs.postMessage({ reload: true });
 
     const retryMs = backoffMs(failures, BACKOFF);
     const since = connection.value.live ? Date.now() : connection.value.since;
