@@ -9,7 +9,7 @@ export const QUESTION_MEMBERS = ['kind', 'prompt', 'options', 'fields'] as const
  * Not inside a longer path, or after `host:`, where `~` would be a home on that machine. In JSON
  * text, a path can follow an escaped line break, and the colon of `PATH=$PATH:` is a separator.
  */
-const PATH_START = String.raw`(?:(?<![\w.~/\\*})\]-]|\w:)|(?<=\\[nrt]|file://|PATH=\\?"?\$\w{0,20}PATH:))`;
+const PATH_START = String.raw`(?:(?<![\w.~/\\*})\]-]|[\w})\]"']:)|(?<=\\[nrt]|file://|PATH=\\?"?\$\{?\w{0,20}PATH\}?:))`;
 /** The folder's name ends here, unlike in `/home/kim.bak`, `/home/kim*` or `/home/kim\ 2`. */
 const PATH_END = String.raw`(?=\\+(?![\\ ])|[\s/"'\x60,;:)\]}<>|&、。，？]|[.?!]?$|[.?!][\s"])`;
 

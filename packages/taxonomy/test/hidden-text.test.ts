@@ -10,6 +10,7 @@ it.each([
   [String.raw`"ls\n/home/kim/run"`, String.raw`"ls\n~/run"`],
   ['open file:///home/kim/a', 'open file://~/a'],
   ['PYTHONPATH=$PYTHONPATH:/home/kim/lib make', 'PYTHONPATH=$PYTHONPATH:~/lib make'],
+  ['PATH="${PATH}:/home/kim/bin" make', 'PATH="${PATH}:~/bin" make'],
   ['删除/home/kim。', '删除~。'],
 ])("~ for the agent's own home hides nothing: %s", (original, shown) => {
   expect(hidesText(original, shown, '/home/kim')).toBe(false);
@@ -28,6 +29,9 @@ it.each([
   ['rm /Home/Kim/a', 'rm ~/a'],
   ['mv /home/kim/a /home/bob/a', 'mv ~/a ~/a'],
   ['make DEST_PATH=db:/home/kim/a', 'make DEST_PATH=db:~/a'],
+  ['scp a ${HOST}:/home/kim/a', 'scp a ${HOST}:~/a'],
+  ['scp a "$HOST":/home/kim/a', 'scp a "$HOST":~/a'],
+  ['scp a [::1]:/home/kim/a', 'scp a [::1]:~/a'],
   ['scp a db:/home/kim/a', 'scp a db:~/a'],
   [String.raw`rm /home/kim\ 2/a`, String.raw`rm ~\ 2/a`],
   [String.raw`"rm /home/kim\\ 2"`, String.raw`"rm ~\\ 2"`],
