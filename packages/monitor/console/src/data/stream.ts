@@ -123,6 +123,8 @@ async function readForAllTabs(
       // Every failure is handled the same way: report it below, back off and reconnect.
     }
     if (isStopped()) return;
+    // Repeat it for a tab whose reload has failed.
+    if (needsPairing.value) tabs.postMessage({ reload: true });
 
     const retryMs = backoffMs(failures, BACKOFF);
     const since = connection.value.live ? Date.now() : connection.value.since;
