@@ -185,7 +185,6 @@ async function deliver(
 
 /** Returns whether the sink has room for more. */
 function write(item: SourceItem, sink: Sink, id: string): boolean {
-  if (isUntouched(item)) return sink.write(batchOf(item));
   // The size was limited when the Event was accepted.
   if (!isNotice(item)) return sink.write(batchOf(toWireEvent(item, { maxBytes: Infinity })));
   if (item.type === 'withheld') return true;
@@ -203,9 +202,4 @@ async function drainsInTime(sink: Sink, signal: AbortSignal): Promise<boolean> {
 function isNotice(item: SourceItem): item is ExhaustedItem | WithheldItem {
   const type = own(item, 'type');
   return type === 'exhausted' || type === 'withheld';
-}
-
-/** A buffer's item knows if nobody has read it. A check would parse it again for each consumer. */
-function isUntouched(item: unknown): item is WireEvent & { readonly isUntouched: true } {
-  return isObject(item) && item.isUntouched === true;
 }

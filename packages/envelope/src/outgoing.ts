@@ -15,15 +15,6 @@ import { wireEvent } from './wire-event.js';
 /** Each writer has its own limits. */
 const UNLIMITED = { maxBytes: Infinity, maxDepth: Infinity };
 
-/** An item that a log has returned. */
-export interface StoredWireEvent extends WireEvent {
-  /**
-   * Whether `json` is still the log's own text, which writers then don't validate again: the log
-   * may have accepted it under laxer rules. It's a method, so that a request's body can't have it.
-   */
-  isStored?(): boolean;
-}
-
 /**
  * Validates an Event, its JSON or a `WireEvent`. A `WireEvent` is returned as it is, and `options`
  * don't apply to it.
@@ -32,7 +23,11 @@ export interface StoredWireEvent extends WireEvent {
  * @throws TypeError if an item's `event` and `json` disagree
  */
 export function toWireEvent(input: OutgoingEvent, options?: ParseOptions): WireEvent {
-  if (SealedEvent.isIntact(input)) return input;
+  if (SealedEvent.isIntact(input)) {
+    // Without a head, a log's text may be anything. Parsing it reports the damage.
+    if (input.head === undefined) SealedEvent.attributesOf(input);
+    return input;
+  }
   if (typeof input === 'string') return parseEvent(input, options);
   if (Array.isArray(input)) throw new TypeError('pass one Event here, instead of a list');
   if (!isWireEvent(input)) return wireEvent(input, options);
@@ -56,10 +51,10 @@ export function toWireEvents(input: unknown, options?: ParseOptions): readonly W
 }
 
 /** @throws {@link EnvelopeError} if the text isn't a valid Event, as in a pair built by hand */
-function isConsistent(item: StoredWireEvent): boolean {
+function isConsistent(item: WireEvent): boolean {
   const { event, json, received } = item;
   if (received !== undefined && oneLine(received) !== json) return false;
-  const isStored = ignoreErrors(() => item.isStored?.()) === true;
+  const isStored = SealedEvent.hasStoredText(item);
   // Fast path: `JSON.stringify` writes no duplicate members, so only the envelope can be wrong.
   const isSameText = ignoreErrors(() => JSON.stringify(event)) === json;
   const isSound = isSameText && (isStored || envelopeIssue(event) === undefined);

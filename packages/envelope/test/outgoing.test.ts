@@ -35,7 +35,6 @@ const pairWith = (members: object) =>
 it.each([
   ['invalid-name', pairWith({ tenantId: 'acme' })],
   ['invalid-name', pairOf(LINE.replace('"big"', '"tenantId"'))],
-  ['invalid-name', { ...pairWith({ tenantId: 'acme' }), isStored: true as never }],
   ['missing-attribute', pairWith({ seq: undefined })],
   ['lone-surrogate', pairWith({ subject: '\ud83d' })],
   ['duplicate-member', pairOf(pairWith({}).json.replace('"name"', '"name":"secret","name"'))],

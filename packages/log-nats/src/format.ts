@@ -4,7 +4,7 @@ import { randomBytes } from 'node:crypto';
 
 import type { WireEvent } from '@aepkit/envelope';
 import type { Admission, Loss } from '@aepkit/hub';
-import { LogEvent } from '@aepkit/hub/internal';
+import { storedEvent } from '@aepkit/hub/internal';
 import { isObject, tryParseJson } from '@aepkit/utils';
 
 import type { Stream, Subject } from './stream.js';
@@ -107,7 +107,7 @@ export function encodeCommit(commit: Commit): Buffer {
   return Buffer.from([JSON.stringify({ ...commit, batches }), ...texts, ''].join('\n'));
 }
 
-export function decodeCommit(content: Buffer, seq: number): Commit {
+export function decodeCommit(content: Buffer): Commit {
   let start = 0;
   // Each line is decoded separately, so that one Event doesn't keep the others in memory.
   const nextLine = (): string => {
@@ -119,7 +119,7 @@ export function decodeCommit(content: Buffer, seq: number): Commit {
   const commit = JSON.parse(nextLine()) as Commit;
   const batches = commit.batches.map((batch) => ({
     ...batch,
-    events: batch.admissions.map(() => new LogEvent(nextLine(), seq * SLOTS)),
+    events: batch.admissions.map(() => storedEvent(nextLine())),
   }));
   return { ...commit, batches };
 }

@@ -5,11 +5,11 @@ import { compareStored, type StoredPosition } from '@aepkit/envelope/internal';
 import type { Replayed } from '@aepkit/hub';
 import {
   ANCHORED,
-  LogEvent,
   maxPosition,
   type ReplayRun,
   type ReplayWindow,
   SEQUENCED,
+  storedEvent,
   UPPER_BOUND,
 } from '@aepkit/hub/internal';
 
@@ -186,8 +186,8 @@ export async function* mergeSlices(
     pending = rest;
     plan.runs = plan.runs.map((run) => ({ ...run, ...maxPosition(run, page.at(-1)) }));
     const steps = plan.markers.splice(0);
-    for (const { json, offset } of page) {
-      steps.push({ type: 'event', wire: new LogEvent(json, offset) });
+    for (const { json } of page) {
+      steps.push({ type: 'event', wire: storedEvent(json) });
     }
     yield pending.length > 0 ? steps : [...steps, plan.end];
   } while (pending.length > 0);

@@ -1,7 +1,6 @@
 import {
   type AepEvent,
   comparePositions,
-  type EventHead,
   type EventItem,
   type Position,
   positionOf,
@@ -9,7 +8,14 @@ import {
   type StreamItem,
   type WireEvent,
 } from '@aepkit/envelope';
-import { consumerQueries, headOf, type StoredWireEvent } from '@aepkit/envelope/internal';
+import {
+  attributesOf,
+  consumerQueries,
+  headOf,
+  SealedEvent,
+  textOf,
+  toEventItem,
+} from '@aepkit/envelope/internal';
 import {
   checkOptionNames,
   defined,
@@ -84,50 +90,6 @@ interface PendingGap {
 }
 
 type Chunks = Iterator<readonly Replayed[], void>;
-
-/** Until someone reads `event`, a stored Event stays unparsed, and a stream needn't check it. */
-class FollowedItem implements EventItem {
-  /** An own property, because `{ ...item }` would lose a getter of the class. */
-  static readonly #eventProperty = {
-    enumerable: true,
-    get(this: FollowedItem): AepEvent {
-      this.#event ??= this.#wire.event;
-      return this.#event;
-    },
-    // Without a setter, code outside strict mode would lose its change in silence.
-    set(this: FollowedItem, event: AepEvent): void {
-      this.#event = event;
-    },
-  };
-
-  readonly type = 'event';
-  declare readonly event: AepEvent;
-  readonly json: string;
-  declare readonly received?: string;
-  readonly #wire: StoredWireEvent;
-  #event: AepEvent | undefined;
-
-  constructor(wire: WireEvent) {
-    this.json = wire.json;
-    if (wire.received !== undefined) this.received = wire.received;
-    this.#wire = wire;
-    Object.defineProperty(this, 'event', FollowedItem.#eventProperty);
-  }
-
-  isStored(): boolean {
-    return this.json === this.#wire.json && this.#wire.isStored?.() === true;
-  }
-
-  /** Spares a stream the comparison of `event` with `json`. A copy doesn't inherit it. */
-  get isUntouched(): boolean {
-    return this.#event === undefined && this.json === this.#wire.json;
-  }
-
-  /** Not an own property, because a copy may be given another Event. */
-  get head(): EventHead {
-    return headOf(this.#wire);
-  }
-}
 
 /**
  * Reads a replay, and then the live Events that were queued in the meantime. This wraps a generator
@@ -243,8 +205,8 @@ export class Follower implements AsyncIterableIterator<StreamItem> {
 
   #replayItem(step: Replayed): StreamItem | undefined {
     if (step.type === 'event') {
-      this.#creditBytes += step.wire.json.length;
-      return new FollowedItem(step.wire);
+      this.#creditBytes += textOf(step.wire).length;
+      return toItem(step.wire);
     }
     if (step.type === 'exhausted') return step;
     if (step.gap === true) this.#addGap(step.session, { after: step.after, bytes: 0 });
@@ -257,16 +219,15 @@ export class Follower implements AsyncIterableIterator<StreamItem> {
       return [];
     }
     this.#queuedBytes -= entryBytes(entry);
-    const { event } = entry;
-    const item = new FollowedItem(entry);
+    const event = attributesOf(entry);
     const earliest = positionOf(event);
-    if (earliest === undefined) return [item];
+    if (earliest === undefined) return [entry];
     const due = this.#takeDueGaps(earliest);
     const hasGap = due.some(({ after }) => after === undefined || hasGapBefore(event, after));
-    if (hasGap) return [{ type: 'exhausted', ...earliest }, item];
+    if (hasGap) return [{ type: 'exhausted', ...earliest }, entry];
     const after = due[0]?.after && nextToCheck(event, due[0].after);
     if (after !== undefined) this.#addGap(earliest.session, { after, bytes: 0 });
-    return [item];
+    return [entry];
   }
 
   #addGap(session: string, gap: PendingGap): void {
@@ -290,7 +251,7 @@ export class Follower implements AsyncIterableIterator<StreamItem> {
 
   #follows(entry: LiveEntry): boolean {
     if (this.#sessions === undefined) return true;
-    const { session } = entry.type === 'event' ? entry.event : entry.from;
+    const { session } = entry.type === 'event' ? attributesOf(entry) : entry.from;
     return session !== undefined && this.#sessions.has(session);
   }
 
@@ -315,6 +276,21 @@ export class Follower implements AsyncIterableIterator<StreamItem> {
     this.#gaps.clear();
     this.#wakeup.wake();
   };
+}
+
+/** All followers share a live Event's object, so each item has its own copy of the attributes. */
+export function liveItem(wire: WireEvent): EventItem {
+  const pair = toEventItem(wire);
+  const item = toItem(pair, { ...pair.event });
+  return pair.received === undefined ? item : Object.assign(item, { received: pair.received });
+}
+
+/** Until someone reads `event`, a stored Event stays unparsed, and a stream needn't check it. */
+function toItem(wire: WireEvent, attributes?: AepEvent): EventItem {
+  const item = new SealedEvent(attributes, textOf(wire), () => wire.event);
+  // Not enumerable, because a copy may be given another Event.
+  Object.defineProperty(item, 'head', { value: headOf(wire) });
+  return Object.assign(item, { type: 'event' } as const);
 }
 
 function checkOptions(options: FollowOptions): void {

@@ -35,6 +35,6 @@ describe('a stored Event', () => {
     expect([stored.isStored, stored.wire().event.seq]).toEqual([true, 3]);
     stored.release();
     expect(stored.isStored).toBe(false);
-    expect(() => stored.wire()).toThrow(SyntaxError);
+    expect(() => stored.wire().event).toThrow(SyntaxError);
   });
 });

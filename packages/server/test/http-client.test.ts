@@ -2,6 +2,7 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 
 import { connect, discover } from '@aepkit/client/http';
+import { sealStored } from '@aepkit/envelope/internal';
 import { buildSession, buildWire, reservePort } from '@aepkit/testkit';
 import { systemTimers } from '@aepkit/utils';
 import { describe, expect, it, vi } from 'vitest';
@@ -121,7 +122,7 @@ describe('client and server', () => {
       status: 401,
     });
     // Only a log's item gets past the client's own check.
-    const invalid = { event: {} as never, json: '{}', isStored: () => true };
+    const invalid = sealStored('{}');
     await expect(emitter.send(invalid)).rejects.toMatchObject({
       code: 'invalid-event',
       index: 0,

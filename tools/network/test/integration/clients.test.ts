@@ -12,6 +12,7 @@ import {
 } from '@aepkit/client/http';
 import type { BatchOptions, Client } from '@aepkit/client/resume';
 import { createId } from '@aepkit/envelope';
+import { sealStored } from '@aepkit/envelope/internal';
 import { HubError } from '@aepkit/hub';
 import { RouteError } from '@aepkit/plugin';
 import { connect as connectModel } from '@aepkit/subscription-model/client';
@@ -95,7 +96,7 @@ describe.each(Object.entries(CLIENTS))('the %s client', (_, connect) => {
     const negative = { ...event(1).event, seq: -1 };
     const json = JSON.stringify(negative);
     // Only a log's item gets past the client's own check.
-    const invalid = { event: negative, json, isStored: () => true };
+    const invalid = sealStored(json);
     await using client = connect(FAST);
     const error = await client.send([event(0), invalid]).catch((thrown: unknown) => thrown);
     expect(error).toMatchObject({

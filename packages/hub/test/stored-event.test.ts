@@ -3,7 +3,7 @@ import { toWireEvent } from '@aepkit/envelope/internal';
 import { ReplayBuffer } from '@aepkit/replay-buffer';
 import { assert, expect, it } from 'vitest';
 
-import { LogEvent } from '../src/durable/log-event.js';
+import { storedEvent } from '../src/durable/stored-event.js';
 
 const HEAD =
   '"aep":"0.1","id":"e1","type":"tool.requested","time":"2026-01-01T00:00:00Z","source":"aep://h/agent/a","agent":"a","session":"s","seq":0';
@@ -17,14 +17,14 @@ it.each([
     `{${HEAD},"data":{"id":2512292042121000001,"__proto__":{"x":1}}}`,
   ],
 ])('a stored Event equals the received one: %s', (_, json) => {
-  const stored = new LogEvent(json, 7);
-  expect(stored).toMatchObject({ json, offset: 7 });
+  const stored = storedEvent(json);
+  expect(stored).toMatchObject({ json });
   expect(stored.event).toEqual(parseEvent(json).event);
   expect(stored.event).toBe(stored.event);
 });
 
 it('a stored string that is not an Event is reported as damage', () => {
-  expect(() => new LogEvent('{"aep":', 1).event).toThrow(
+  expect(() => storedEvent('{"aep":').event).toThrow(
     expect.objectContaining({ code: 'corrupt' }) as Error,
   );
 });
@@ -34,13 +34,13 @@ it.each([`{${HEAD},"tenantId":"acme"}`, `{${HEAD}, "data":{"n":1,"n":2}}`])(
   async (json) => {
     // Some logs replay from a buffer.
     const buffer = new ReplayBuffer();
-    buffer.admitTrusted(new LogEvent(json, 1));
+    buffer.admitTrusted(storedEvent(json));
     const [step] = [...buffer.replay({ type: 'all' }, buffer.offset)].flat();
     assert(step?.type === 'event');
     const { value: followed } = await buffer.follow('all')[Symbol.asyncIterator]().next();
     assert(followed?.type === 'event');
 
-    for (const item of [new LogEvent(json, 1), step.wire, followed]) {
+    for (const item of [storedEvent(json), step.wire, followed]) {
       expect(toWireEvent(item)).toBe(item);
       const event = Object.assign(item.event, { userId: 'kim' });
       expect(() => toWireEvent(item)).toThrow(/disagree/);
@@ -56,7 +56,7 @@ it('a copy of a stored or replayed Event has its event', () => {
   buffer.admit(wire);
   const [step] = [...buffer.replay({ type: 'all' }, 1)].flat();
   assert(step?.type === 'event');
-  for (const item of [step.wire, new LogEvent(wire.json, 1)]) {
+  for (const item of [step.wire, storedEvent(wire.json)]) {
     expect(structuredClone(item)).toMatchObject(wire);
   }
 });
