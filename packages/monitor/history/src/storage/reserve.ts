@@ -35,7 +35,7 @@ export function withReserve(history: History, data: string): History {
   return {
     ...history,
     delete: (sessionIds) => balanceReserve(data).then(() => history.delete(sessionIds)),
-    prune: (retention) => balanceReserve(data).then(() => history.prune(retention)),
+    prune: (...request) => balanceReserve(data).then(() => history.prune(...request)),
     // Closing frees the temporary files. Without a reserve, the next start needs that space.
     async close() {
       await history.close();

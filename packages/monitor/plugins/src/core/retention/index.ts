@@ -65,6 +65,8 @@ export const retentionPlugin = definePlugin({
 
     const lastUse = await readLastUse(history);
     const inOrder = serial();
+    const expiries = serial();
+    const stopping = new AbortController();
 
     /** Returns the expiry cutoff, or undefined if there is no age limit. */
     async function computeCutoff(
@@ -90,7 +92,12 @@ export const retentionPlugin = definePlugin({
     }
 
     /** Takes the limits as arguments, since the settings can change while it waits. */
-    async function prune(keepDays: number, keepMb: number, isConfirmed = false): Promise<Deleted> {
+    async function prune(
+      keepDays: number,
+      keepMb: number,
+      isConfirmed = false,
+      signal?: AbortSignal,
+    ): Promise<Deleted> {
       // A full disk keeps the clock from being saved, but that's when `keep-mb` is needed most.
       const before = await inOrder(() => computeCutoff(keepDays, isConfirmed)).catch(
         (error: unknown) => {
@@ -99,11 +106,12 @@ export const retentionPlugin = definePlugin({
         },
       );
       const offsets = await Promise.all(offsetReaders.map((read) => read()));
-      const deleted = await history.prune({
+      const retention = {
         keepAfter: offsets.length === 0 ? undefined : Math.min(...offsets),
         before,
         maxBytes: keepMb === 0 ? undefined : keepMb * MB,
-      });
+      };
+      const deleted = await history.prune(retention, signal);
       if (deleted.events > 0) {
         logger.info({ ...deleted }, 'deleted old sessions under the retention settings');
         await forgetDeleted(history, state);
@@ -112,7 +120,7 @@ export const retentionPlugin = definePlugin({
     }
 
     async function expire(): Promise<void> {
-      const deleted = await prune(days, megabytes);
+      const deleted = await prune(days, megabytes, false, stopping.signal);
       if (deleted.events === 0) return;
       const entry = { outcome: 'done', by: 'the monitor', text: describePrune(deleted) } as const;
       await appendAudit(data, entry).catch((err: unknown) => {
@@ -122,7 +130,7 @@ export const retentionPlugin = definePlugin({
 
     /** The clock is read even without a limit, since one can be set at any time. */
     function tick(): void {
-      const task = hasLimit() ? expire() : inOrder(() => computeCutoff(days));
+      const task = hasLimit() ? expiries(expire) : inOrder(() => computeCutoff(days));
       task.catch((error: unknown) => logger.warn({ err: error }, 'old sessions cannot be deleted'));
     }
 
@@ -166,6 +174,9 @@ export const retentionPlugin = definePlugin({
       },
       async stop() {
         clearInterval(timer);
+        stopping.abort();
+        // If the history closed during an expiry, its deletions would miss the audit log.
+        await expiries(() => undefined);
         await inOrder(() => undefined);
       },
     };

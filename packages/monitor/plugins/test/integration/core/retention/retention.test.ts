@@ -2,10 +2,11 @@ import { promises } from 'node:fs';
 
 import { startPlugins } from '@aepkit/endpoint/testing';
 import type { WireEvent } from '@aepkit/envelope';
-import { historyStore } from '@aepkit/history/storage';
+import { HISTORY, historyStore } from '@aepkit/history/storage';
 import { definePlugin } from '@aepkit/plugin';
 import { buildWire, tempDir, watchLogger } from '@aepkit/testkit';
 import { replaceBuiltins } from '@aepkit/testkit/system';
+import { withResolvers } from '@aepkit/utils';
 import { expect, it, onTestFinished, vi } from 'vitest';
 
 import { readAudit } from '../../../../src/core/audit/log.js';
@@ -15,7 +16,10 @@ import { ndjson, post, startHistory } from '../../../core/support.js';
 const startRetention = (settings: Record<string, unknown>) =>
   startHistory(settings, [retentionPlugin]);
 
-/** Posts Events so that they arrive in the year 2020. */
+/**
+ * Posts Events so that they arrive in the year 2020. Set any limit afterwards, or the expiry that
+ * follows the start may still be running, and delete them.
+ */
 async function postLongAgo(url: string, events: readonly WireEvent[]): Promise<void> {
   vi.setSystemTime('2020-01-01');
   await post(url, ndjson(events)).finally(() => vi.useRealTimers());
@@ -44,12 +48,13 @@ it('a new limit needs no restart, and deletes nothing before it is applied', asy
 });
 
 it('the size of the history falls with a deletion', async () => {
-  await using monitor = await startRetention({ 'keep-days': 1 });
+  await using monitor = await startRetention({});
   const read = async () => (await monitor.call<{ bytes: number }>('GET /api/storage')).body.bytes;
   const empty = await read();
   const data = { count: Array.from({ length: 10_000 }, (_, index) => index) };
   await postLongAgo(monitor.url, [buildWire({ capture: 'full', data })]);
   const full = await read();
+  await monitor.configure({ 'keep-days': 1 });
   await monitor.call('POST /api/prune');
   expect(await read()).toBeLessThan((empty + full) / 2);
 });
@@ -67,16 +72,38 @@ it('deletes nothing if the limits that the caller expects are no longer the sett
 
 it('an expiry leaves an entry in the audit log, unless it deleted nothing', async () => {
   await using dir = await tempDir();
-  const first = await startRetention({ data: dir.path, 'keep-days': 1 });
+  const first = await startRetention({ data: dir.path });
   await postLongAgo(first.url, [buildWire({ session: 'old' })]);
   await post(first.url, ndjson([buildWire({ session: 'new' })]));
   await first.close();
+  const second = await startRetention({ data: dir.path, 'keep-days': 36_500 });
+  await second.close();
   expect(await readAudit(dir.path)).toEqual([]);
 
-  await using _second = await startRetention({ data: dir.path, 'keep-days': 1 });
+  await using _third = await startRetention({ data: dir.path, 'keep-days': 1 });
   await expect
     .poll(() => readAudit(dir.path))
     .toMatchObject([{ by: 'the monitor', text: expect.stringContaining('1 session') as string }]);
+});
+
+it('stopping cuts an expiry short, and the audit log has all that it deleted', async () => {
+  await using dir = await tempDir();
+  const first = await startRetention({ data: dir.path });
+  const wires = Array.from({ length: 200 }, (_, index) => buildWire({ session: `old-${index}` }));
+  await postLongAgo(first.url, wires);
+  await first.service(HISTORY)?.caughtUp();
+  await first.close();
+
+  const second = await startRetention({ data: dir.path, 'keep-days': 1 });
+  const closed = withResolvers();
+  second.service(HISTORY)?.onChange(() => closed.resolve(second.close()));
+  await closed.promise;
+
+  await using third = await startRetention({ data: dir.path });
+  const { sessions } = (await third.call<{ sessions: number }>('GET /api/storage')).body;
+  const text = expect.stringContaining(`Deleted ${wires.length - sessions} sessions`) as string;
+  expect(await readAudit(dir.path)).toMatchObject([{ text }]);
+  expect(sessions).toBeGreaterThan(0);
 });
 
 it('a start that fails deletes no sessions', async () => {
@@ -183,7 +210,7 @@ it.each([
   ['POST /api/delete', { sessionIds: [1] }],
   ['POST /api/prune', undefined],
 ])('%s removes the session from the state of plugins', async (route, body) => {
-  await using monitor = await startRetention({ 'keep-days': 20 });
+  await using monitor = await startRetention({});
   const [old, kept] = [buildWire({ session: 'old' }), buildWire({ session: 'kept' })];
   await postLongAgo(monitor.url, [old]);
   await post(monitor.url, ndjson([kept]));
@@ -192,6 +219,7 @@ it.each([
   const { agent } = old.event;
   await notes.save({ sessions: ['old', 'kept'].map((session) => ({ agent, session })) });
 
+  await monitor.configure({ 'keep-days': 20 });
   await monitor.call(route, { body });
   expect(notes.value).toEqual({ sessions: [{ agent, session: 'kept' }] });
 });
