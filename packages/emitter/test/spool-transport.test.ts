@@ -194,6 +194,9 @@ describe('spoolTransport', () => {
     let dropped = 0;
     const { inner, transport, send } = await spooled(dir.file('spool'), {
       maxBytes: 3 * 4096,
+      // A retry that had read an Event before it was dropped could still deliver it.
+      minBackoffMs: 3_600_000,
+      maxBackoffMs: 3_600_000,
       onDropped: (events) => {
         dropped += events;
       },
