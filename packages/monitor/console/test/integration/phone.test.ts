@@ -8,13 +8,27 @@ import { selfSigned } from '@aepkit/testkit';
 import { hasChromium, launchBrowser, NO_CHROMIUM } from '@aepkit/testkit/browser';
 import { fakeTailscale, TAILNET_HOST } from '@aepkit/testkit/phone';
 import { needs, skipUnless } from '@aepkit/testkit/system';
-import { ignoreErrors } from '@aepkit/utils';
+import { ignoreErrors, systemTimers, withResolvers } from '@aepkit/utils';
 import { expect, onTestFinished, vi } from 'vitest';
 
 import { it } from '../browser/support/fixtures.js';
 import { button, heading } from '../browser/support/page.js';
 
 skipUnless(hasChromium, NO_CHROMIUM);
+
+/** How long Tailscale's tunnel stays open after it's turned off, so that tabs can be refused. */
+const GRACE_MS = 3000;
+
+/** Holds back the end of that time, which a busy machine would miss. Resolves to its callback. */
+function holdGrace(): Promise<() => void> {
+  const { promise, resolve } = withResolvers<() => void>();
+  const spy = vi.spyOn(systemTimers, 'setTimeout');
+  spy.mockImplementation((callback, ms) =>
+    ms === GRACE_MS ? resolve(callback) : setTimeout(callback, ms),
+  );
+  onTestFinished(() => spy.mockRestore());
+  return promise;
+}
 
 /** Opens a browser whose requests go wherever `findTarget` says, or fail without a target. */
 async function openPhone(findTarget: () => string | undefined) {
@@ -67,11 +81,13 @@ it.for(['Tailscale', 'another tunnel'])(
 
     await open('/settings?tab=devices');
     await button(page, 'Turn off…').click();
+    const grace = tailscale && holdGrace();
     await button(page, 'Turn off').click();
-    await page.getByLabel('Your own tunnel').waitFor();
     for (const tab of [first, second]) {
       await heading(tab, 'Pair this browser').waitFor();
       expect(await tab.content()).not.toContain('Say hello');
     }
+    (await grace)?.();
+    await page.getByLabel('Your own tunnel').waitFor();
   },
 );
