@@ -64,7 +64,7 @@ it.each(findFrozen('monitor'))('shows all that a monitor of %s had', async (_, f
   await appendFile(home.file(FOLLOWED_LOG), `${toLine('more', 0, { agent: 'scribe' })}\n`);
   await findSession(api, 'more');
   // Both are found by a hash. If that changed, new entries would appear beside the frozen ones.
-  expect(globSync(home.file('data/plugin-state/follow-*'))).toHaveLength(1);
+  expect(globSync(home.file('data/plugin-state/follow-*.json'))).toHaveLength(1);
   const colors = await readFile(home.file('data/plugin-state/history-project-colors.json'), 'utf8');
   expect(Object.values(JSON.parse(colors) as object)).toEqual([0, 1]);
   // State that can't be read would leave a notice.
