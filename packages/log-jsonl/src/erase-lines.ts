@@ -1,5 +1,4 @@
-// Goes by a file's lines instead of its index, which lacks those of torn and damaged batches. Every
-// line keeps its number, which is how `aep tail` finds its place in the result.
+// Every line keeps its number, which is how `aep tail` finds its place in the result.
 import { EventBytes } from '@aepkit/binding/internal/node';
 import { attributesOf, hasSessionPrefix } from '@aepkit/envelope/internal';
 import { gateTrusted } from '@aepkit/taxonomy/internal';
@@ -11,6 +10,14 @@ import type { Shift } from './revisions.js';
 
 const SESSION_MEMBER = /"session"\s*:\s*("(?:[^"\\]|\\.)*")/g;
 
+/** Where Events start, according to an index that has all of a file's batches. */
+export interface Listed {
+  /** Those under the prefix. */
+  readonly own: ReadonlySet<number>;
+  /** Those without a position. No marker counts indented lines, so damage only shows here. */
+  readonly unpositioned: ReadonlySet<number>;
+}
+
 export interface ErasedLines {
   /** The file's new content. */
   readonly chunks: readonly Buffer[];
@@ -18,13 +25,24 @@ export interface ErasedLines {
   readonly shifts: readonly Shift[];
   /** The session of each Event that was lowered. */
   readonly sessions: readonly string[];
+  /** Whether the index was right, so that it only has to follow the shifts. */
+  readonly isAsListed: boolean;
 }
 
-export async function eraseLines(bytes: Buffer, prefix: string): Promise<ErasedLines> {
+/** Parses every line, unless the Events under the prefix are where they're `listed`. */
+export async function eraseLines(
+  bytes: Buffer,
+  prefix: string,
+  listed?: Listed,
+): Promise<ErasedLines> {
   const lines = new EventBytes(bytes);
   const chunks: Buffer[] = [];
   const shifts: Shift[] = [];
   const sessions: string[] = [];
+  const unseen = new Set(listed?.own);
+  const canSkip = (start: number): boolean =>
+    listed?.own.has(start) === false &&
+    (!isIndented(bytes, start) || listed.unpositioned.has(start + 1));
 
   /** Returns what takes a line's place, if it has to change. */
   function erase(start: number, end: number): Buffer | undefined {
@@ -32,6 +50,7 @@ export async function eraseLines(bytes: Buffer, prefix: string): Promise<ErasedL
     if (wire === undefined) return blankOut(bytes.subarray(start, end), prefix);
     const { session } = attributesOf(wire);
     if (session === undefined || !hasSessionPrefix(session, [prefix])) return undefined;
+    unseen.delete(start);
     const lowered = gateTrusted(wire, 'none');
     if (lowered === wire) return undefined;
     sessions.push(session);
@@ -41,10 +60,11 @@ export async function eraseLines(bytes: Buffer, prefix: string): Promise<ErasedL
   const slices = new Slices();
   let copied = 0;
   let distance = 0;
-  for (let position = 0; position < bytes.length;) {
-    await slices.next();
+  for (let position = 0, end; position < bytes.length; position = end + 1) {
     const lineFeed = bytes.indexOf(LF, position);
-    const end = lineFeed < 0 ? bytes.length : lineFeed;
+    end = lineFeed < 0 ? bytes.length : lineFeed;
+    if (canSkip(position)) continue;
+    await slices.next();
     const line = erase(position, end);
     if (line !== undefined) {
       chunks.push(bytes.subarray(copied, position), line);
@@ -52,10 +72,10 @@ export async function eraseLines(bytes: Buffer, prefix: string): Promise<ErasedL
       distance += line.length - (end - position);
       shifts.push({ position, distance });
     }
-    position = end + 1;
   }
+  if (unseen.size > 0) return await eraseLines(bytes, prefix);
   chunks.push(bytes.subarray(copied));
-  return { chunks, shifts, sessions };
+  return { chunks, shifts, sessions, isAsListed: listed !== undefined };
 }
 
 /** A line that's cut off or damaged can't be lowered, so it only stays if it's someone else's. */

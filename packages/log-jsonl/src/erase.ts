@@ -1,18 +1,21 @@
 // Erases one file at a time, by renaming a finished copy over it. So a crash leaves each file old
 // or new, a backup that has it open reads the old one, and commits only wait for the rename.
-import { readFile, rm, utimes, writeFile } from 'node:fs/promises';
+import { rm, utimes, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 
 import type { Erased, EraseOptions } from '@aepkit/hub';
 import type { serial } from '@aepkit/utils';
 import { orMissing, renameWithRetries, syncFile, syncFolder } from '@aepkit/utils/files';
 
-import { type ErasedLines, eraseLines } from './erase-lines.js';
+import { eraseLines, type Listed } from './erase-lines.js';
 import { writeError } from './errors.js';
-import type { Part } from './index-part.js';
+import type { Entry } from './index-file.js';
+import { EVENT_KEY_START, type Part } from './index-part.js';
 import type { LogIndex } from './log-index.js';
+import type { Shift } from './revisions.js';
 import type { Segment } from './segment.js';
 import type { Segments } from './segments.js';
+import { Space } from './space.js';
 
 /** `aep tail` would take a name that starts like a log file's for a rotated log. */
 export const COPY_NAME = 'erasure.tmp';
@@ -37,36 +40,57 @@ export async function erase(
   const files = await writes(() => segments.listFiles());
   const parts = new Map(index.parts.map((part) => [part.segment, part]));
   const sessions = new Set<string>();
+  const input = new Space();
+  const output = new Space();
   let events = 0;
   for (const segment of files) {
     stopping.throwIfAborted();
     const part = parts.get(segment);
-    if (!(await mayHave(part, prefix))) continue;
-    if (!dryRun && segments.isOpen(segment)) await writes(() => segments.close());
-    const bytes = await orMissing(readFile(segment.path));
+    const wasOpen = segments.isOpen(segment);
+    let listed = await findListed(context, part, prefix);
+    if (listed?.own.size === 0) continue;
+    if (!dryRun && wasOpen) {
+      await writes(() => segments.close());
+      // Commits may have added to it meanwhile.
+      listed = await findListed(context, part, prefix);
+    }
+    const bytes = await orMissing(input.read(segment.path));
     if (bytes === undefined) continue;
-    const erased = await eraseLines(bytes, prefix);
+    const erased = await eraseLines(bytes, prefix, listed);
     events += erased.sessions.length;
     for (const session of erased.sessions) sessions.add(session);
     if (dryRun) continue;
-    if (erased.shifts.length > 0) await replace(context, segment, erased);
-    await part?.update();
+    const { chunks, shifts, isAsListed } = erased;
+    if (shifts.length > 0) await replace(context, segment, output.join(chunks), shifts);
+    await part?.update(isAsListed);
   }
   // Even if nothing has changed, since an earlier call may have failed just before this.
   if (!dryRun) await syncFolder(segments.folder);
   return { events, sessions: sessions.size };
 }
 
-/** The index only rules out a file if it has all of its lines. */
-async function mayHave(part: Part | undefined, prefix: string): Promise<boolean> {
-  if (part === undefined || part.segment.isTorn) return true;
-  return (await part.findUnder([prefix])).length > 0 || part.segment.isDamaged;
+/** Returns undefined if the index may lack some of the file's lines. */
+async function findListed(
+  { segments, writes }: Context,
+  part: Part | undefined,
+  prefix: string,
+): Promise<Listed | undefined> {
+  if (part?.isCurrent !== true) return undefined;
+  const { segment } = part;
+  const toStarts = (entries: Entry[]) =>
+    new Set(entries.flatMap((entry) => Array.from(part.rowsOf(entry), (row) => row.position)));
+  const own = toStarts(await part.findUnder([prefix]));
+  const unpositioned = toStarts(own.size === 0 ? [] : await part.findStarting([EVENT_KEY_START]));
+  const isEdited = () => segments.isEdited(segment);
+  if (await (segments.isOpen(segment) ? writes(isEdited) : isEdited())) return undefined;
+  return segment.isTorn || segment.isDamaged ? undefined : { own, unpositioned };
 }
 
 async function replace(
   { segments, writes }: Context,
   segment: Segment,
-  { chunks, shifts }: ErasedLines,
+  content: Buffer,
+  shifts: readonly Shift[],
 ): Promise<void> {
   const copy = join(segments.folder, COPY_NAME);
   async function swap(): Promise<void> {
@@ -77,7 +101,7 @@ async function replace(
   }
 
   try {
-    await writeFile(copy, Buffer.concat(chunks), { mode: 0o600 });
+    await writeFile(copy, content, { mode: 0o600 });
     // Retention dates a file without a marker by its modification time.
     const time = new Date(segment.modifiedAt);
     if (segment.blocks.length === 0) await utimes(copy, time, time);

@@ -56,9 +56,11 @@ export function keyOfKind(severity: Severity, type: string): string {
   return `t${severity} ${type}`;
 }
 
+export const EVENT_KEY_START = 'e';
+
 /** Only an Event without a position is listed under this key. */
 export function keyOfEvent(event: AepEvent): string {
-  return `e${toKey(dedupeKey(event))}`;
+  return `${EVENT_KEY_START}${toKey(dedupeKey(event))}`;
 }
 
 /**
@@ -103,6 +105,11 @@ export class Part {
   /** Whether its log file is finished, but has no usable index file. */
   get needsRebuild(): boolean {
     return this.#entries instanceof Entries && !this.#context.segments.isOpen(this.segment);
+  }
+
+  /** Whether it has caught up with every erasure. */
+  get isCurrent(): boolean {
+    return this.#isCurrent(this.#revision);
   }
 
   get #path(): string {
@@ -191,9 +198,14 @@ export class Part {
     }
   }
 
-  /** Catches up with the log file after it has been replaced. Lookups carry on meanwhile. */
-  async update(): Promise<void> {
-    while (!this.isExpired && !this.#isCurrent(this.#revision)) await this.#rebuild();
+  /**
+   * Catches up with the log file after it has been replaced. Lookups carry on meanwhile.
+   *
+   * @param hasOnlyMoved whether the entries are right but for their positions, which saves a scan
+   */
+  async update(hasOnlyMoved: boolean): Promise<void> {
+    const move = () => this.#move().catch(() => this.#scan());
+    while (!this.isExpired && !this.isCurrent) await this.#rebuild(hasOnlyMoved ? move : undefined);
   }
 
   remove(): Promise<void> {
@@ -218,16 +230,16 @@ export class Part {
     }
   }
 
-  #rebuild(): Promise<Built<Entries>> {
-    this.#repair ??= this.#build().finally(() => {
+  #rebuild(create?: () => Promise<Entries>): Promise<Built<Entries>> {
+    this.#repair ??= this.#build(create).finally(() => {
       this.#repair = undefined;
     });
     return this.#repair;
   }
 
-  async #build(): Promise<Built<Entries>> {
+  async #build(create = () => this.#scan()): Promise<Built<Entries>> {
     const revision = this.segment.revisions.current;
-    const built = { entries: await this.#scan(), revision };
+    const built = { entries: await create(), revision };
     // A scan that overlaps with an erasure has positions from both revisions.
     if (!this.#isCurrent(revision)) return await this.#build();
     await this.#write(built);
@@ -236,6 +248,21 @@ export class Part {
 
   #isCurrent(revision: number): boolean {
     return revision === this.segment.revisions.current;
+  }
+
+  /** Returns a copy with the current positions, since replays still use the old entries. */
+  async #move(): Promise<Entries> {
+    const from = this.#revision;
+    const moved = new Entries();
+    for (const entry of await this.#entries.findStarting([''])) {
+      const rows: number[] = [];
+      for (const row of this.rowsOf(entry)) {
+        const { position, size } = this.segment.revisions.translate(row, from);
+        rows.push(row.offset, row.epoch, row.seq, position, size);
+      }
+      Object.assign(moved.ensure(entry.key), entry, { rows });
+    }
+    return moved;
   }
 
   async #scan(): Promise<Entries> {

@@ -1,14 +1,26 @@
-import { appendFileSync, copyFileSync, promises, statSync, utimesSync } from 'node:fs';
+import {
+  appendFileSync,
+  copyFileSync,
+  promises,
+  readFileSync,
+  renameSync,
+  rmSync,
+  statSync,
+  utimesSync,
+  writeFileSync,
+} from 'node:fs';
 import { join } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
 
+import { EventBytes } from '@aepkit/binding/internal/node';
 import type { ReplayFrom, ReplayHint } from '@aepkit/hub';
 import { fakeClock } from '@aepkit/testkit/fake-clock';
 import { replaceBuiltins } from '@aepkit/testkit/system';
 import { withResolvers } from '@aepkit/utils';
-import { expect, it } from 'vitest';
+import { expect, it, vi } from 'vitest';
 
 import type { FileLog } from '../src/index.js';
+import { Space } from '../src/space.js';
 import {
   erased,
   grep,
@@ -19,7 +31,7 @@ import {
   setupFilled,
   textsOf,
 } from './erase-support.js';
-import { event, padded, range, read, sender, setup } from './support.js';
+import { event, fileMethods, padded, range, read, sender, setup } from './support.js';
 
 const BY_SESSION = { sessionPrefixes: ['kim', 'kimberly'] };
 
@@ -184,8 +196,89 @@ it('closing the log stops an erasure after its current file', async () => {
 
 it('an erasure reads no file that the index rules out', async () => {
   const { log } = await setupFilled();
-  replaceBuiltins(promises, { readFile: () => Promise.reject(new Error('read')) });
+  using read = vi.spyOn(Space.prototype, 'read');
   expect(await log.erase('ki')).toEqual({ events: 0, sessions: 0 });
+  expect(read).not.toHaveBeenCalled();
+});
+
+it('an erasure loses nothing if a read stops early', async () => {
+  const { log, wires } = await setupFilled(3);
+  using read = vi.spyOn(await fileMethods(), 'read');
+  read.mockImplementationOnce((buffer) => Promise.resolve({ buffer, bytesRead: 0 } as never));
+  await log.erase('kim');
+  expect(await readTexts(log)).toEqual(wires.map(erased));
+});
+
+it('an erasure parses only the lines under its prefix, also for a dry run and the index', async () => {
+  const { log, open } = await setupFilled();
+  const heartbeat = event(22, { session: undefined, seq: undefined, type: 'agent.heartbeat' });
+  await log.append([numbered(19), heartbeat], sender('app'));
+  using parse = vi.spyOn(EventBytes.prototype, 'parse');
+  async function countParsed(task: () => Promise<unknown>): Promise<number> {
+    parse.mockClear();
+    await task();
+    return parse.mock.calls.length;
+  }
+  expect(await countParsed(() => log.erase('kim', { dryRun: true }))).toBe(12);
+  expect(await countParsed(() => log.erase('kim/chat'))).toBe(6);
+  expect(await countParsed(() => log.erase('kim'))).toBe(12);
+  await log.close();
+  const reopened = await open();
+  expect(await countParsed(() => reopened.erase('kimberly'))).toBe(7);
+});
+
+it.each([
+  ['a closed file', 0],
+  ['the open file', -1],
+])('an erasure covers %s that was edited while the log was open', async (_, index) => {
+  const { log, files, path } = await setupFilled();
+  const file = files().at(index) ?? '';
+  writeFileSync(`${file}.new`, readFileSync(file, 'utf8').replace('"kimberly"', '"lee/chat"'));
+  utimesSync(`${file}.new`, 1000, 1000);
+  renameSync(`${file}.new`, file);
+  expect(await log.erase('lee')).toEqual({ events: 1, sessions: 1 });
+  const lowered = await readTexts(log, { sessionPrefixes: ['lee'] });
+  expect(lowered).toEqual([expect.stringContaining('"capture":"none"')]);
+  appendFileSync(files().at(index) ?? '', `${numbered(2).json}\n`);
+  await log.erase('kim');
+  expect(grep(path, SECRET)).toEqual([]);
+});
+
+it.each<[string, (lines: string[]) => string[]]>([
+  ['moved', ([a = '', b = '', ...rest]) => [b, a, ...rest]],
+  ['been joined', ([a = '', b = '', ...rest]) => [`${a} ${b}`, ...rest]],
+])(
+  "an erasure finds lines that have %s, though their file's size and time are the same",
+  async (_, change) => {
+    const { open, edit, files, path } = await setup();
+    const first = await open();
+    await first.append([numbered(1), numbered(2)]);
+    await first.close();
+    const [file = ''] = files();
+    utimesSync(file, 1000, 1000);
+    const log = await open();
+    edit(change);
+    utimesSync(file, 1000, 1000);
+    await log.erase('kim');
+    expect(grep(path, SECRET)).toEqual([]);
+  },
+);
+
+it('an erasure blanks out an unreadable line that no marker counts', async () => {
+  const { open, edit, path } = await setup();
+  const first = await open();
+  await first.append([numbered(2)]);
+  await first.close();
+  edit((lines) => [` {${SECRET}`, ...lines]);
+  await (await open()).erase('kim');
+  expect(grep(path, SECRET)).toEqual([]);
+});
+
+it('an erasure rebuilds an index file that it loses meanwhile', async () => {
+  const { log, wires, path } = await setupFilled();
+  beforeRename(() => rmSync(join(path, 'index'), { recursive: true }));
+  await log.erase('kim');
+  expect(await readTexts(log, BY_SESSION)).toEqual(wires.map(erased));
 });
 
 it('an erasure covers a torn batch, whose file keeps its age if it has nothing else', async () => {
