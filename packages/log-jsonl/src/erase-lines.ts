@@ -18,7 +18,7 @@ export interface Listed {
   readonly unpositioned: ReadonlySet<number>;
 }
 
-export interface ErasedLines {
+interface ErasedLines {
   /** The file's new content. */
   readonly chunks: readonly Buffer[];
   /** One for each line that has changed. */
