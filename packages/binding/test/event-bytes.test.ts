@@ -1,10 +1,11 @@
 import { parseEvent, type WireEvent } from '@aepkit/envelope';
-import { detach, weightOf } from '@aepkit/envelope/internal';
+import { detach, textOf, weightOf } from '@aepkit/envelope/internal';
 import { jsonWeight } from '@aepkit/utils';
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 
 import { EventBytes } from '../src/event-bytes.js';
+import { joinParts } from '../src/join-parts.js';
 
 const ATTRIBUTES =
   '"aep":"0.1","id":"e1","type":"x.shop.order.placed","time":"2027-01-02T09:00:00Z","source":"app:shop","agent":"shöp","session":"s1","seq":0';
@@ -147,10 +148,14 @@ it('an Event weighs as much in its bytes as decoded', () => {
   expect(weightOf(lines.parse(...range))).toBe(jsonWeight(line));
 });
 
-it('a detached Event no longer depends on its buffer', () => {
-  const bytes = Buffer.from(withData('{"a":1}'));
+it.each(['x', 'é', '日本 😀'])('a detached Event no longer depends on its buffer: %s', (text) => {
+  const line = withData(`{"a":"${text}","b":[${Array(50).fill('{}').join()}]}`);
+  const bytes = Buffer.from(line);
   const wire = new EventBytes(bytes).parse(0, bytes.length);
+  const weight = weightOf(wire);
   detach(wire);
   bytes.fill(0);
-  expect(wire.json).toBe(withData('{"a":1}'));
+  expect(weightOf(wire)).toBe(weight);
+  expect(joinParts(['<', textOf(wire), '>']).toString()).toBe(`<${line}>`);
+  expect(wire.json).toBe(line);
 });

@@ -1,7 +1,8 @@
+import { EventBytes } from '@aepkit/binding/internal/node';
 import { parseEvent } from '@aepkit/envelope';
-import { toWireEvent } from '@aepkit/envelope/internal';
+import { textOf, toWireEvent } from '@aepkit/envelope/internal';
 import { ReplayBuffer } from '@aepkit/replay-buffer';
-import { assert, expect, it } from 'vitest';
+import { assert, expect, it, vi } from 'vitest';
 
 import { storedEvent } from '../src/durable/stored-event.js';
 
@@ -24,9 +25,9 @@ it.each([
 });
 
 it('a stored string that is not an Event is reported as damage', () => {
-  expect(() => storedEvent('{"aep":').event).toThrow(
-    expect.objectContaining({ code: 'corrupt' }) as Error,
-  );
+  const damage = expect.objectContaining({ code: 'corrupt' }) as Error;
+  expect(() => storedEvent('{"aep":').event).toThrow(damage);
+  expect(() => toWireEvent(storedEvent('{"aep":'))).toThrow(damage);
 });
 
 it.each([`{${HEAD},"tenantId":"acme"}`, `{${HEAD}, "data":{"n":1,"n":2}}`])(
@@ -41,6 +42,8 @@ it.each([`{${HEAD},"tenantId":"acme"}`, `{${HEAD}, "data":{"n":1,"n":2}}`])(
     assert(followed?.type === 'event');
 
     for (const item of [storedEvent(json), step.wire, followed]) {
+      expect(toWireEvent(item)).toBe(item);
+      expect(item.event.id).toBe('e1');
       expect(toWireEvent(item)).toBe(item);
       const event = Object.assign(item.event, { userId: 'kim' });
       expect(() => toWireEvent(item)).toThrow(/disagree/);
@@ -59,4 +62,51 @@ it('a copy of a stored or replayed Event has its event', () => {
   for (const item of [step.wire, storedEvent(wire.json)]) {
     expect(structuredClone(item)).toMatchObject(wire);
   }
+});
+
+it('a writer checks a stored Event whose text was replaced before anyone read it', () => {
+  const wire = Object.assign(storedEvent(`{${HEAD}}`), { json: `{${HEAD},"tenantId":"acme"}` });
+  expect(() => toWireEvent(wire)).toThrow(expect.objectContaining({ code: 'invalid-name' }));
+});
+
+function admitBytes(text: string) {
+  const json = `{${HEAD},"data":{"text":"${text}"}}`;
+  const request = Buffer.from(`${json}\n${' '.repeat(1000)}`);
+  const wire = new EventBytes(request).parse(0, Buffer.byteLength(json));
+  const buffer = new ReplayBuffer();
+  buffer.admit(wire);
+  const replay = () => {
+    const [step] = [...buffer.replay({ type: 'all' }, 1)].flat();
+    assert(step?.type === 'event');
+    return step.wire;
+  };
+  return { json, request, wire, buffer, replay };
+}
+
+it.each(['x', 'é', '日本 😀'])("a buffer keeps no reference to a request's bytes: %s", (text) => {
+  const { json, request, wire, replay } = admitBytes(text);
+  request.fill(0);
+  expect({ ...replay() }).toMatchObject(parseEvent(json));
+  expect(wire.json).toBe(json);
+});
+
+it('a buffer counts bytes, and replays them without decoding or parsing', async () => {
+  const { json, buffer, replay } = admitBytes('日'.repeat(10_000));
+  expect(buffer.stats().bytes).toBeGreaterThan(Buffer.byteLength(json));
+  using parse = vi.spyOn(JSON, 'parse');
+  const [followed] = await Array.fromAsync(buffer.follow('all', { live: false }));
+  assert(followed?.type === 'event');
+  for (const item of [replay(), followed]) {
+    expect(textOf(toWireEvent(item))).toHaveLength(Buffer.byteLength(json));
+  }
+  expect(parse).not.toHaveBeenCalled();
+});
+
+it('a change to replayed bytes is checked, and leaves the buffer alone', () => {
+  const { json, replay } = admitBytes('日本');
+  const item = replay();
+  expect(item.event.id).toBe('e1');
+  Object.assign(item, { json: json.replace('日本', '') });
+  expect(() => toWireEvent(item)).toThrow(/disagree/);
+  expect(replay().json).toBe(json);
 });

@@ -287,10 +287,14 @@ export function liveItem(wire: WireEvent): EventItem {
 
 /** Until someone reads `event`, a stored Event stays unparsed, and a stream needn't check it. */
 function toItem(wire: WireEvent, attributes?: AepEvent): EventItem {
-  const item = new SealedEvent(attributes, textOf(wire), () => wire.event);
+  const item: WireEvent & { type?: 'event' } = new SealedEvent(
+    attributes,
+    textOf(wire),
+    () => wire.event,
+  );
+  item.type = 'event';
   // Not enumerable, because a copy may be given another Event.
-  Object.defineProperty(item, 'head', { value: headOf(wire) });
-  return Object.assign(item, { type: 'event' } as const);
+  return Object.defineProperty(item as EventItem, 'head', { value: headOf(wire) });
 }
 
 function checkOptions(options: FollowOptions): void {

@@ -1,7 +1,8 @@
 import { getEventListeners } from 'node:events';
 import { setImmediate } from 'node:timers/promises';
 
-import type { Position } from '@aepkit/envelope';
+import type { EventItem, Position } from '@aepkit/envelope';
+import { attributesOf } from '@aepkit/envelope/internal';
 import { expect, it, vi } from 'vitest';
 
 import { ReplayBuffer, ReplayEvictedError, type StreamItem } from '../src/index.js';
@@ -95,6 +96,15 @@ it('a replayed Event is only parsed on demand, and survives being copied', async
   expect(parse).not.toHaveBeenCalled();
   expect({ ...item }).toStrictEqual({ type: 'event', ...stored });
   expect(parse).toHaveBeenCalledOnce();
+});
+
+it("a follower's change to a live Event doesn't reroute it for another", async () => {
+  const buffer = new ReplayBuffer();
+  const [first, second] = [buffer.follow(), buffer.follow()];
+  fill(buffer, [0]);
+  Object.assign(((await first.next()).value as EventItem).event, { session: 'other' });
+  const item = (await second.next()).value as EventItem;
+  expect([attributesOf(item).session, item.head?.session]).toEqual(['s', 's']);
 });
 
 it('a waiting follower receives Events whatever their admission', async () => {

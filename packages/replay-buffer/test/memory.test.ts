@@ -3,6 +3,8 @@ import { expect, it } from 'vitest';
 
 import { detachString, restoreText, storeText } from '../src/stored-text.js';
 
+const pair = (json: string) => ({ event: {} as never, json });
+
 it('storeText and detached keep every string as it is', () => {
   const text = fc.oneof(
     fc.string({ unit: 'binary', maxLength: 300 }),
@@ -12,7 +14,7 @@ it('storeText and detached keep every string as it is', () => {
   );
   fc.assert(
     fc.property(text, fc.boolean(), (json, copy) => {
-      expect(restoreText(storeText(json, { copy }).text)).toBe(json);
+      expect(restoreText(storeText(pair(json), { copy }).text)).toBe(json);
       expect(detachString(json)).toBe(json);
     }),
     { numRuns: 2000, seed: 8 },
@@ -21,6 +23,6 @@ it('storeText and detached keep every string as it is', () => {
 
 it('storeText stores wide characters as UTF-8', () => {
   const ascii = `{"a":"${'x'.repeat(600)}"}`;
-  expect(storeText(ascii, { copy: true })).toEqual({ text: ascii, bytes: ascii.length });
-  expect(storeText(`${ascii}…`, { copy: true }).text).toHaveLength(ascii.length + 3);
+  expect(storeText(pair(ascii), { copy: true })).toEqual({ text: ascii, bytes: ascii.length });
+  expect(storeText(pair(`${ascii}…`), { copy: true }).text).toHaveLength(ascii.length + 3);
 });
