@@ -11,8 +11,14 @@ interface Span {
   first: SeqPosition;
   /** Undefined if it's unknown. */
   last: SeqPosition | undefined;
-  /** How many evictions its position has been checked against. */
+  /** How many of its Events have yet to be sent, as far as that's known. */
+  due: number;
+  /** At most this many of them came out of order, such as resends of evicted ones. */
+  late: number;
+  /** How many evictions there had been at its latest marker. */
   checked: number;
+  /** How many markers the last of those has caused. */
+  markers: number;
 }
 
 /** The Events of a batch that a catch-up reads from the log. */
@@ -25,6 +31,7 @@ interface Summary {
 }
 
 const SESSION_START: SeqPosition = { epoch: 0, seq: 0 };
+const UNCHECKED = { late: 0, checked: 0, markers: 0 };
 
 /** Consumers that are behind share their batches, and so this work. */
 const summaries = new WeakMap<SharedBatch, Summary>();
@@ -41,12 +48,12 @@ export class Backlog {
   #unsequenced = 0;
   #evictions = 0;
   /** Whether every session with Events that are due has a span. */
-  #hasAllSessions = true;
-  #hasMarked = false;
+  #hasAllSessions: boolean;
 
   /** @param budget undefined if the consumer needs no markers, since it has cursors */
   constructor(budget: FairBudget | undefined, connection: string) {
     this.#allowance = budget && new SessionAllowance(budget, connection);
+    this.#hasAllSessions = budget !== undefined;
   }
 
   /** For a replay of everything, which doesn't know what's ahead. */
@@ -65,7 +72,7 @@ export class Backlog {
   /** Whether Events may be missing that no marker has told of. Read it after the last marker. */
   get hasUnmarkedLoss(): boolean {
     if (this.#evictions === 0 || this.#count <= 0) return false;
-    return this.#unsequenced > 0 || !this.#hasAllSessions || !this.#hasMarked;
+    return this.#unsequenced > 0 || !this.#hasAllSessions;
   }
 
   add(batch: SharedBatch): void {
@@ -103,25 +110,29 @@ export class Backlog {
     if (position === undefined && this.#unsequenced > 0) this.#unsequenced -= 1;
     const span = position && this.#findSpan(sessionKey(position), position.session);
     if (position === undefined || span === undefined) return undefined;
+    span.due -= 1;
     const order = comparePositions(position, span.first);
     if (order < 0) return undefined;
 
     const { session, epoch, seq } = position;
-    // With a filter, positions jump all the time, so each eviction explains only one jump.
-    const hasGap = order > 0 && span.checked < this.#evictions;
-    span.checked = this.#evictions;
     span.first = { epoch, seq: seq + 1 };
-    this.#hasMarked ||= hasGap;
-    return hasGap ? { session, epoch, seq } : undefined;
+    if (order === 0 || this.#evictions === 0) return undefined;
+    if (span.checked < this.#evictions) span.markers = 0;
+    span.checked = this.#evictions;
+    // With a filter, positions jump all the time, so each eviction explains only one jump. An Event
+    // that came out of order can land inside the hole, and so explains another.
+    if (span.markers > span.late) return undefined;
+    span.markers += 1;
+    return { session, epoch, seq };
   }
 
-  /** Returns a marker for each session whose last Events never came. */
+  /** Returns a marker for each session with a loss that no later Event has shown. */
   *finish(): Generator<Exhausted> {
     if (this.#evictions === 0) return;
-    for (const { session, first, last } of this.#spans.values()) {
-      if (last === undefined || comparePositions(first, last) > 0) continue;
-      this.#hasMarked = true;
-      yield { session, epoch: last.epoch, seq: last.seq + 1 };
+    for (const { session, first, last, due, markers } of this.#spans.values()) {
+      if (last === undefined) continue;
+      const hasUnmarkedLoss = comparePositions(first, last) <= 0 || (due > 0 && markers === 0);
+      if (hasUnmarkedLoss) yield { session, epoch: last.epoch, seq: last.seq + 1 };
     }
   }
 
@@ -135,7 +146,7 @@ export class Backlog {
     const known = this.#spans.get(key);
     if (known !== undefined || this.#hasAllSessions || this.#evictions === 0) return known;
     if (this.#allowance?.take(key) !== true) return undefined;
-    const span = { session, first: SESSION_START, last: undefined, checked: 0 };
+    const span = { session, first: SESSION_START, last: undefined, due: 0, ...UNCHECKED };
     this.#spans.set(key, span);
     return span;
   }
@@ -148,7 +159,8 @@ function summarize(batch: SharedBatch): Summary {
   const spans = new Map<string, Span>();
   const positions = stored.flatMap(({ wire }) => sourcePositionOf(wire) ?? []);
   for (const position of positions) {
-    const span = { session: position.session, first: position, last: position, checked: 0 };
+    const { session } = position;
+    const span = { session, first: position, last: position, due: 1, ...UNCHECKED };
     const key = sessionKey(position);
     const known = spans.get(key);
     if (known === undefined) spans.set(key, span);
@@ -159,7 +171,9 @@ function summarize(batch: SharedBatch): Summary {
   return summary;
 }
 
-function widen(span: Span, { first, last = first }: Span): void {
+function widen(span: Span, { first, last = first, due, late }: Span): void {
+  span.due += due;
+  span.late += comparePositions(first, span.last ?? first) > 0 ? late : due;
   if (comparePositions(first, span.first) < 0) span.first = first;
   if (comparePositions(last, span.last ?? last) > 0) span.last = last;
 }

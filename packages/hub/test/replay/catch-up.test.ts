@@ -159,3 +159,25 @@ it('a shutdown waits for a consumer that is catching up', async () => {
   await closed;
   expect([sink.story.join(' '), sink.closing?.reason]).toEqual(['a0 a1 a2', 'shutdown']);
 });
+
+it.each([
+  ['a1 a2 a3 a4 a1 a5 a6 a7', 'a1 (a from 5) a5 a6 a7'],
+  ['a1 a2 a3 a4 a5 a6 a1 a3 a7 a8 a9', 'a1 (a from 3) a3 (a from 7) a7 a8 a9'],
+])('an Event that was evicted and resent hides no hole behind it: %s', async (sent, story) => {
+  const { subscribe, publish } = replayingHub({ perSession: 3 }, TINY_QUEUE);
+  const { sink } = await subscribe({}, 1);
+  await publish(...events(`a0 c0 ${sent} b0 b1 b2 b3`));
+  await readAll(sink);
+  expect(sink.story.join(' ')).toBe(`a0 c0 ${story} (b from 1) b1 b2 b3`);
+});
+
+it("one session's marker doesn't stand in for another's lost Event that came out of order", async () => {
+  const { subscribe, publish } = replayingHub({ perSession: 3 }, TINY_QUEUE);
+  const { sink } = await subscribe({}, 1);
+  await publish(...events('a0 a2 c0 c1 c2 d0 d1 d2 e0 a1 b0 a3'));
+  sink.drain(1);
+  await settle();
+  await publish(...events('b1 b2 b3 a4'));
+  await readAll(sink);
+  expect(sink.story.join(' ')).toContain('(a from ');
+});

@@ -117,13 +117,18 @@ export const TOLERATED: Readonly<Record<string, Excuse>> = {
   ),
 
   // A consumer knows its position, and a log knows where a session starts. Neither shows that an
-  // Event is missing from the middle of a session, or from the end of an epoch.
+  // Event is missing from the middle of a session, or from the end of an epoch. That only excuses a
+  // reconnect: while a consumer stays connected, the hub knows what it's due.
   'hole between positions': forEvents(UNTOLD, (event, history) => {
     if (history.consumer.resumesBy !== 'positions' || !wasEverGone(history, event)) return false;
     const others = history.events.filter(
       (other) => other !== event && other.session === event.session && other.position !== undefined,
     );
     const higher = others.filter((other) => haveSameEmitter(other, event) && isBelow(event, other));
+    const passedAt = history.receipts.find(
+      ({ at, id }) => at > event.at && higher.some((other) => other.id === id),
+    )?.at;
+    if ((requestAt(history, passedAt ?? Infinity)?.at ?? 0) < event.at) return false;
     const restOfEpoch = higher.filter(({ position }) => position?.epoch === event.position?.epoch);
 
     const isUndone = history.undos.some(
