@@ -37,7 +37,7 @@ it('a replay from the files passes over Events without a session', async () => {
   expect(onError).not.toHaveBeenCalled();
 });
 
-it('Events without a session count toward the size limit, and an old cursor gets a gap', async () => {
+it('Events without a session count toward the size limit, and their deletion is no gap', async () => {
   const { open, size } = await setup();
   const log = await open({ maxBytes: 80_000 });
   await log.append([heartbeat(0)]);
@@ -45,7 +45,7 @@ it('Events without a session count toward the size limit, and an old cursor gets
   for (const number of range(1, 20)) await log.append([largeHeartbeat(number)]);
   expect(size()).toBeGreaterThan(60_000);
   expect(size()).toBeLessThanOrEqual(80_000);
-  expect(await log.resolveCursor(cursor)).toEqual({ offset: 0, hasGap: true });
+  expect(await log.resolveCursor(cursor)).toEqual({ offset: 0, hasGap: false });
 });
 
 it("heartbeats don't make a restart forget an upstream's loss", async () => {

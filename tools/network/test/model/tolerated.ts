@@ -51,20 +51,6 @@ export const TOLERATED: Readonly<Record<string, Excuse>> = {
     });
   }),
 
-  // Likewise, a cursor names the newest file, which is deleted after all the files before it. That
-  // file may have no Events, since a new log starts with one that only records its limit.
-  'file deleted after reading': forGaps((gap, history) => {
-    const { origin } = requestAt(history, gap.at) ?? {};
-    const hasAged = history.ages.some((at) => at > (origin?.at ?? Infinity) && at < gap.at);
-    if (history.log !== 'files' || origin === undefined) return false;
-    const connectedAt = requestAt(history, origin.at)?.at ?? 0;
-    const earlier = history.events.filter(
-      ({ id, at }) => at < connectedAt || origin.passed.includes(id),
-    );
-    const mayBeDeleted = hasAged || history.evicts;
-    return mayBeDeleted && earlier.every((event) => wasEverGone(history, event));
-  }),
-
   // A replay of everything skips what's gone. If it's interrupted, its cursor doesn't say so, and
   // the rest of the replay reports a hole that's older than the subscription.
   'old hole in a first replay': forGaps((gap, history) => {
