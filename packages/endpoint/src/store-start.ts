@@ -1,7 +1,7 @@
 import { type AepEvent, timeMs } from '@aepkit/envelope';
 import { idTimeMs } from '@aepkit/envelope/internal';
 import type { EventLog } from '@aepkit/hub';
-import { replayRemaining } from '@aepkit/hub/internal';
+import { findFirst } from '@aepkit/hub/internal';
 import { CLAIM_TYPE } from '@aepkit/taxonomy/internal';
 
 import type { OpenStore } from './definition.js';
@@ -23,11 +23,8 @@ export async function findStoreStart(store: OpenStore): Promise<number | undefin
 }
 
 async function readFirstTime(log: EventLog): Promise<number | undefined> {
-  for await (const chunk of replayRemaining(log, 0, log.offset(), { skipEvicted: true })) {
-    const first = chunk === 'gap' ? undefined : chunk.find((step) => step.type === 'event');
-    if (first !== undefined) return emittedAt(first.wire.event);
-  }
-  return undefined;
+  const first = await findFirst(log, log.offset());
+  return first && emittedAt(first.wire.event);
 }
 
 /**

@@ -12,17 +12,13 @@ import {
 import { attributesOf, detach, headOf, textOf, weightOf } from '@aepkit/envelope/internal';
 
 import type { Admission } from './event-log.js';
+import { isInLog } from './log-order.js';
 
 /** The memory a queued Event takes on top of its JSON. */
 export const DELIVERY_OVERHEAD_BYTES = 128;
 
 export interface SourcePosition extends Position {
   readonly source: string;
-}
-
-/** Whether a replay from an offset includes the Event. */
-export function isInLog(admission: Admission | undefined): boolean {
-  return admission === 'admitted' || admission === 'late';
 }
 
 /** One Event at one ceiling, created once per commit. */

@@ -4,8 +4,8 @@ import { fakeClock } from '@aepkit/testkit/fake-clock';
 import { withResolvers } from '@aepkit/utils';
 import { expect, it, vi } from 'vitest';
 
-import { replayRemaining } from '../src/event-log.js';
 import { createHub, type Hub, memoryLog, type SubscribeRequest } from '../src/index.js';
+import { replayRemaining } from '../src/log-order.js';
 import { MAX_SESSION_GAPS } from '../src/pending-gap-markers.js';
 import { EVERYTHING, POST, settle, TestSink } from './support.js';
 

@@ -10,7 +10,7 @@ export const BACKOFF = { minMs: 250, maxMs: 30_000 };
 export interface Entry {
   readonly wire: WireEvent;
   /** Only an Event that the log can replay has one. */
-  readonly offset: LogOffset | undefined;
+  readonly offset?: LogOffset | undefined;
 }
 
 /** Every Event up to `offset` has been handled, except in `sessions`. */

@@ -1,8 +1,9 @@
 import { Fifo } from '@aepkit/utils';
 
-import { type CommittedBatch, type LogOffset, replayRemaining } from '../event-log.js';
+import type { CommittedBatch, LogOffset } from '../event-log.js';
+import { isInLog, isNextEvicted, offsetsOf, replayRemaining } from '../log-order.js';
 import { type Entry, type Following, isUnreplayable, sizeOf } from './contracts.js';
-import { evictedError, isNextEvicted, overflowError } from './losses.js';
+import { evictedError, overflowError } from './losses.js';
 
 /** Commits are merged into one page until it has this many Events. */
 const PAGE_EVENTS = 500;
@@ -16,14 +17,12 @@ export interface Page {
 }
 
 /** Returns a commit's Events, except for duplicates. */
-export function toEntries({ events, admissions, offsets, offset }: CommittedBatch): Entry[] {
-  const isReplayable = (admission = ''): boolean => ['admitted', 'late'].includes(admission);
-  let counted = offset - admissions.filter(isReplayable).length;
-  return events.flatMap((wire, index): Entry | [] => {
-    if (admissions[index] === 'duplicate') return [];
-    if (!isReplayable(admissions[index])) return { wire, offset: undefined };
-    counted += 1;
-    return { wire, offset: offsets?.[index] ?? counted };
+export function toEntries(batch: CommittedBatch): Entry[] {
+  const offsets = offsetsOf(batch);
+  return batch.events.flatMap((wire, index): Entry | [] => {
+    const admission = batch.admissions[index];
+    if (admission === 'duplicate') return [];
+    return { wire, offset: isInLog(admission) ? offsets[index] : undefined };
   });
 }
 
@@ -124,10 +123,9 @@ export class Feed {
       }
       const entries: Entry[] = [];
       for (const step of chunk) {
-        if (step.type !== 'event') continue;
         this.#offset = step.offset ?? this.#offset;
         this.#takeSpared(entries, this.#offset - 1);
-        entries.push({ wire: step.wire, offset: step.offset });
+        entries.push(step);
       }
       yield { entries, offset: this.#offset };
     }

@@ -1,22 +1,7 @@
-import type { ReplayHint } from '@aepkit/replay-buffer';
-
 import { LogError } from '../errors.js';
-import { type EventLog, type LogOffset, replayRemaining } from '../event-log.js';
 
 /** The log has dropped Events, but the follower has yet to lose them. */
 export class OnlyInMemoryError extends LogError {}
-
-/** Whether the log has dropped what directly follows an offset. */
-export async function isNextEvicted(
-  log: EventLog,
-  after: LogOffset,
-  hint?: ReplayHint,
-): Promise<boolean> {
-  for await (const chunk of replayRemaining(log, after, after + 1, hint)) {
-    if (chunk === 'gap') return true;
-  }
-  return false;
-}
 
 export function evictedError(name: string, session?: string): LogError {
   const events = session === undefined ? 'Events' : `Events of session ${JSON.stringify(session)}`;

@@ -1,6 +1,7 @@
 import { groupBy } from '@aepkit/utils';
 
-import { type LogOffset, replayRemaining } from '../event-log.js';
+import type { LogOffset } from '../event-log.js';
+import { replayRemaining } from '../log-order.js';
 import type { Entry, TurnContext } from './contracts.js';
 import type { Range } from './session-queue.js';
 
@@ -34,7 +35,7 @@ export async function rereadPage(
   const sessions = new Set([...readers].map(({ session = '' }) => session));
   const hint = sessions.size > MAX_HINTED_SESSIONS ? {} : { sessions };
 
-  let entries: Entry[] = [];
+  let entries: readonly Entry[] = [];
   for await (const chunk of replayRemaining(context.log, range.after, range.upTo, hint)) {
     if (context.ended.aborted) return;
     if (chunk === 'gap') {
@@ -44,11 +45,9 @@ export async function rereadPage(
         return;
       }
       first.reportLoss();
-    } else {
-      entries = chunk.flatMap((step) =>
-        step.type === 'event' ? { wire: step.wire, offset: step.offset } : [],
-      );
-      if (entries.length > 0) break;
+    } else if (chunk.length > 0) {
+      entries = chunk;
+      break;
     }
   }
   share(entries, { after: range.after, upTo: entries.at(-1)?.offset ?? range.upTo }, readers);

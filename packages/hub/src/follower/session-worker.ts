@@ -3,15 +3,10 @@ import { backgroundTimers, delay, notify, Wakeup, within } from '@aepkit/utils';
 import { backoffMs } from '@aepkit/utils/http';
 
 import type { LogOffset } from '../event-log.js';
+import { isNextEvicted } from '../log-order.js';
 import { BACKOFF, type Entry, type TurnContext } from './contracts.js';
 import type { Limiter } from './limit-concurrency.js';
-import {
-  evictedError,
-  isNextEvicted,
-  onlyInMemoryError,
-  overflowError,
-  stoppedError,
-} from './losses.js';
+import { evictedError, onlyInMemoryError, overflowError, stoppedError } from './losses.js';
 import type { Rereader } from './reread.js';
 import { type Range, SessionQueue } from './session-queue.js';
 

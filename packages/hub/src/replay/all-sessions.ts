@@ -9,6 +9,7 @@ import {
   type Replayed,
   type ReplayHint,
 } from '../event-log.js';
+import { findFirst } from '../log-order.js';
 import { OffsetReplay } from './by-offset.js';
 import { lostEnd, PositionReplay } from './by-position.js';
 import type { ReplaySource, Step } from './contracts.js';
@@ -52,7 +53,7 @@ export class AllSessionsReplay implements ReplaySource {
   /** Sets `#rest`, unless it reaches the end. */
   async *#readSessions(hint: ReplayHint): AsyncGenerator<Iterable<Step>> {
     // The rest has to report whatever is evicted from now on, but nothing that's already gone.
-    this.#offset = await findStart(this.#log, this.#upTo);
+    this.#offset = ((await findFirst(this.#log, this.#upTo))?.offset ?? 1) - 1;
     let isDone = false;
     try {
       for await (const page of this.#log.replay({ type: 'all' }, this.#upTo, hint)) {
@@ -125,14 +126,4 @@ export class AllSessionsReplay implements ReplaySource {
     this.#hasContinued = true;
     return true;
   }
-}
-
-/** Returns the offset before the first Event that the log still has. */
-async function findStart(log: EventLog, upTo: LogOffset): Promise<LogOffset> {
-  for await (const steps of new OffsetReplay(log, { offset: 0, upTo, skipEvicted: true }).read(
-    {},
-  )) {
-    for (const step of steps) if (step.type === 'event') return (step.offset ?? 1) - 1;
-  }
-  return 0;
 }

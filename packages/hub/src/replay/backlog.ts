@@ -1,8 +1,9 @@
 import type { FairBudget } from '@aepkit/binding';
 import { comparePositions, type SeqPosition, sessionKey, type WireEvent } from '@aepkit/envelope';
 
-import { isInLog, type SharedBatch, type SourcePosition, sourcePositionOf } from '../delivery.js';
+import { type SharedBatch, type SourcePosition, sourcePositionOf } from '../delivery.js';
 import type { Exhausted } from '../event-log.js';
+import { isInLog } from '../log-order.js';
 import { SessionAllowance } from './session-budget.js';
 
 /** The positions of one source in one session that are still due. */

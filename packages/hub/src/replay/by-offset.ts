@@ -1,11 +1,6 @@
-import {
-  type EventLog,
-  isEvicted,
-  type LogOffset,
-  type Replayed,
-  type ReplayHint,
-} from '../event-log.js';
-import { MAX_ATTEMPTS, type ReplaySource, type Step } from './contracts.js';
+import type { EventLog, LogOffset, ReplayHint } from '../event-log.js';
+import { type EventStep, replayRemaining } from '../log-order.js';
+import type { ReplaySource, Step } from './contracts.js';
 
 interface Range {
   readonly offset: LogOffset;
@@ -16,14 +11,12 @@ interface Range {
   readonly reportsLosses?: boolean;
 }
 
-/** Reads what the log still has between two offsets, in log order. */
+/** Reads what the log still has between two offsets, and places the losses of its upstreams. */
 export class OffsetReplay implements ReplaySource {
   readonly #log: EventLog;
   readonly #upTo: LogOffset;
   #offset: LogOffset;
   #skipsEvicted: boolean;
-  /** How often it was overtaken since the last Event. */
-  #attempts = 0;
   /** The offset of the next loss, or undefined if there's none. */
   #loss: LogOffset | 'unknown' | undefined;
   /** The offset that `#loss` was looked up for. */
@@ -40,42 +33,35 @@ export class OffsetReplay implements ReplaySource {
 
   async *read(hint: ReplayHint): AsyncGenerator<Iterable<Step>> {
     if (this.#loss === 'unknown') this.#loss = await this.#log.findLoss(this.#offset);
-    while (this.#offset < this.#upTo) {
-      const from = { offset: this.#offset, skipEvicted: this.#skipsEvicted };
-      try {
-        for await (const page of this.#log.replay({ type: 'offset', ...from }, this.#upTo, hint)) {
-          if (this.#loss === undefined) yield this.#pass(page);
-          else yield* this.#splitAtLosses(page);
-        }
-        this.#offset = this.#upTo;
-      } catch (error) {
-        this.#attempts += 1;
-        if (!isEvicted(error) || this.#attempts >= MAX_ATTEMPTS) throw error;
+    const options = { ...hint, skipEvicted: this.#skipsEvicted };
+    for await (const page of replayRemaining(this.#log, this.#offset, this.#upTo, options)) {
+      if (page === 'gap') {
         this.#skipsEvicted = true;
         yield [{ type: 'evicted' }];
+      } else if (this.#loss === undefined) {
+        yield this.#pass(page);
+      } else {
+        yield* this.#splitAtLosses(page);
       }
     }
+    this.#offset = this.#upTo;
     if (!this.#hasLossBefore(this.#upTo + 1)) return;
     this.#loss = undefined;
     yield [{ type: 'loss' }];
   }
 
-  *#pass(steps: readonly Replayed[]): Generator<Step> {
+  *#pass(steps: readonly EventStep[]): Generator<Step> {
     for (const step of steps) {
-      // Markers belong to replays by position, and could name sessions that the caller mustn't see.
-      if (step.type !== 'event') continue;
       this.#offset = step.offset ?? this.#offset;
       // From here on, a later read has to notice what was evicted in the meantime.
       this.#skipsEvicted = false;
-      this.#attempts = 0;
       yield step;
     }
   }
 
-  async *#splitAtLosses(page: readonly Replayed[]): AsyncGenerator<Iterable<Step>> {
+  async *#splitAtLosses(page: readonly EventStep[]): AsyncGenerator<Iterable<Step>> {
     let start = 0;
-    for (const [index, step] of page.entries()) {
-      const offset = step.type === 'event' ? step.offset : undefined;
+    for (const [index, { offset }] of page.entries()) {
       if (offset === undefined || !this.#hasLossBefore(offset)) continue;
       yield this.#pass(page.slice(start, index));
       start = index;

@@ -115,7 +115,8 @@ async function readRange(log: ProgressLog, offset: LogOffset, upTo: LogOffset) {
   let events = 0;
   for await (const chunk of replayRemaining(log, offset, upTo)) {
     if (chunk === 'gap') continue;
-    for (const { event } of chunk.flatMap((step) => (step.type === 'event' ? step.wire : []))) {
+    for (const { wire } of chunk) {
+      const { event } = wire;
       events += 1;
       const position = positionOf(event);
       if (position === undefined) continue;
