@@ -8,12 +8,14 @@ import { ERASE_CHECKS } from './erase-checks.js';
 import { FOLLOW_CHECKS } from './follow-checks.js';
 import { KEEP_CHECKS } from './keep-checks.js';
 import { NAME_CHECKS } from './name-checks.js';
+import { POSITION_CHECKS } from './position-checks.js';
 import { SENDER_CHECKS } from './sender-checks.js';
 import { SHARED_CHECKS } from './shared-checks.js';
 import { type LogCheck, type LogTarget, LogTrial } from './trial.js';
 
 export const ALL_CHECKS: readonly LogCheck[] = [
   CHECKS,
+  POSITION_CHECKS,
   SHARED_CHECKS,
   KEEP_CHECKS,
   SENDER_CHECKS,

@@ -3,7 +3,6 @@ import { basename, join } from 'node:path';
 
 import {
   type AepEvent,
-  comparePositions,
   dedupeKey,
   type SeqPosition,
   type Severity,
@@ -26,6 +25,8 @@ const VERSION = 4;
 /** Where an Event is. Its epoch and seq may be `NONE`. */
 export interface Row extends StoredPosition, LineRef {
   readonly part: Part;
+  /** The key that it's listed under. */
+  readonly key: string;
 }
 
 export interface PartContext {
@@ -161,10 +162,11 @@ export class Part {
     return this.#lookUp((entries) => entries.findStarting(starts));
   }
 
-  *rowsOf({ rows, revision }: Entry): Generator<Row> {
+  *rowsOf({ key, rows, revision }: Entry): Generator<Row> {
     for (let index = 0; index < rows.length; index += ROW_LENGTH) {
       yield {
         part: this,
+        key,
         offset: rows[index] ?? 0,
         epoch: rows[index + 1] ?? NONE,
         seq: rows[index + 2] ?? NONE,
@@ -294,7 +296,7 @@ export class Part {
   }
 }
 
-function addBatch(entries: Entries, { lines, sender, missed }: LocatedBatch): void {
+function addBatch(entries: Entries, { lines, sender }: LocatedBatch): void {
   // Consecutive Events usually share a session.
   let last: { readonly session: string; readonly entry: Entry } | undefined;
   for (const { event, offset, position, size } of lines) {
@@ -311,11 +313,6 @@ function addBatch(entries: Entries, { lines, sender, missed }: LocatedBatch): vo
     last.entry.rows.push(offset, hasPosition ? epoch : NONE, seq ?? NONE, position, size);
   }
   addKinds(entries, lines);
-
-  if (typeof missed !== 'object') return;
-  const { session, ...earliest } = missed;
-  const entry = entries.ensure(keyOfSession(session));
-  if (comparePositions(earliest, entry.lostBefore ?? earliest) >= 0) entry.lostBefore = earliest;
 }
 
 function addKinds(entries: Entries, lines: LocatedBatch['lines']): void {

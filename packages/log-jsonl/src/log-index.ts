@@ -4,7 +4,6 @@ import { readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 
 import { comparePositions, type SeqPosition, type WireEvent } from '@aepkit/envelope';
-import { evictedError } from '@aepkit/hub/durable';
 import { toKey } from '@aepkit/hub/internal';
 import { BoundedMap, formatCount, formatMegabytes, groupBy } from '@aepkit/utils';
 
@@ -146,41 +145,25 @@ export class LogIndex {
     return stored;
   }
 
-  /**
-   * Yields a key's entries, oldest first. Those without a seq in `seqs` may be left out, and one
-   * that's already `known` isn't read again.
-   */
-  async *find(key: string, seqs?: SeqRange, known?: Found): AsyncGenerator<Found> {
+  /** Yields a key's entries, oldest first. Those without a seq in `seqs` may be left out. */
+  async *find(key: string, seqs?: SeqRange): AsyncGenerator<Found> {
     for (const part of this.partsWith(key)) {
-      const entry = part === known?.part ? known.entry : await part.find(key, seqs);
+      const entry = await part.find(key, seqs);
       if (entry !== undefined && !part.isExpired) yield { part, entry };
     }
   }
 
-  /** Yields the sessions under some prefixes in the order they began, with their first entries. */
-  async *sessionsUnder(
-    prefixes: readonly string[],
-  ): AsyncGenerator<{ session: string; known: Found }> {
-    const seen = new Set<string>();
-    for (const part of this.parts.filter(({ isExpired }) => !isExpired)) {
-      const entries = await part.findUnder(prefixes);
-      for (const entry of byFirstRow(entries.filter(({ key }) => !seen.has(key)))) {
-        seen.add(entry.key);
-        yield { session: sessionOfKey(entry.key), known: { part, entry } };
-      }
-      // Both this lookup and a session's replay pass over a part that has expired.
-      if (part.isExpired) throw evictedError();
-    }
-  }
-
-  /** Returns the entries of every session, in the order they began. It's only for a small log. */
-  async listSessions(): Promise<Found[][]> {
+  /**
+   * Returns the entries of the sessions under some prefixes, or of all, in the order they began.
+   * It's only for a small log.
+   */
+  async listSessions(prefixes?: readonly string[]): Promise<Map<string, Found[]>> {
     const all: Found[] = [];
     for (const part of this.parts) {
-      const entries = await part.findStarting([keyOfSession('')]);
-      for (const entry of byFirstRow(entries)) all.push({ part, entry });
+      const entries = prefixes ? part.findUnder(prefixes) : part.findStarting([keyOfSession('')]);
+      for (const entry of byFirstRow(await entries)) all.push({ part, entry });
     }
-    return [...groupBy(all, ({ entry }) => entry.key).values()];
+    return groupBy(all, ({ entry }) => sessionOfKey(entry.key));
   }
 
   /** Returns the heads of the sessions that have one. It must not overlap with `add`. */
@@ -281,7 +264,7 @@ export class LogIndex {
   }
 }
 
-/** Leaves out the entries without rows, which only record a loss. */
+/** An index file may have entries without rows. */
 function byFirstRow(entries: readonly Entry[]): Entry[] {
   return entries
     .filter(({ rows }) => rows.length > 0)

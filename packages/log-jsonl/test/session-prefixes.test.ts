@@ -57,7 +57,7 @@ it('a damaged index file is only read, and then rebuilt, for a prefix that it ha
 });
 
 it('a replay of all by prefix fails if retention deletes a session before its turn', async () => {
-  const log = await (await setup()).open({ maxBytes: 80_000 });
+  const log = await (await setup()).open({ maxBytes: 80_000, pageSizes: { pageRows: 1 } });
   await log.append(['kim/1', 'kim/2'].map((session) => event(0, { id: session, session })));
   const chunks = log.replay({ type: 'all' }, log.offset(), { sessionPrefixes: ['kim'] });
   await chunks[Symbol.asyncIterator]().next();

@@ -202,7 +202,7 @@ export class View {
       const last = this.#unread.get(key);
       if (last === undefined) continue;
       this.#unread.delete(key);
-      this.buffer.missed({ session, epoch: last.epoch, seq: last.seq + 1 });
+      this.buffer.markEvicted(session, last);
     }
   }
 
@@ -238,13 +238,17 @@ export class View {
       }
     }
     if (typeof missed === 'object') this.buffer.missed(missed);
+    else if (missed !== undefined) this.buffer.markLoss();
   }
 }
 
 function findPeaks(commit: Commit | undefined): Map<string, SeqPosition> {
   const peaks = new Map<string, SeqPosition>();
-  for (const event of commit?.batches.flatMap(({ events }) => events.map(attributesOf)) ?? []) {
-    const position = positionOf(event);
+  const stored = commit?.batches.flatMap(({ events, admissions }) =>
+    events.filter((_, index) => admissions[index] === 'admitted'),
+  );
+  for (const wire of stored ?? []) {
+    const position = positionOf(attributesOf(wire));
     if (position === undefined) continue;
     const { session, epoch, seq } = position;
     if (higher(peaks.get(session), position) === position) peaks.set(session, { epoch, seq });

@@ -15,7 +15,7 @@ import {
   makeRoomForForeign,
   makeRoomForSession,
 } from './make-room.js';
-import { isBelow, isSessionStart } from './positions.js';
+import { isBelow } from './positions.js';
 import { findHighest, ForeignEvent, type SessionBuffer, sessionBytes } from './session-buffer.js';
 import { type Owner, StoredEvent } from './stored-event.js';
 import { detachString } from './stored-text.js';
@@ -82,8 +82,7 @@ function admitNumbered(
 
   if (buffer === undefined) {
     makeRoomForSession(contents, sender);
-    const isStartKnown = isSessionStart(attributesOf(wire), position);
-    buffer = contents.addBuffer(owner, { sender, isStartKnown });
+    buffer = contents.addBuffer(owner, sender);
   }
   if (!isPassive) contents.markActive(buffer);
   contents.addEvent(buffer, event);

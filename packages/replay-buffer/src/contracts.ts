@@ -49,17 +49,18 @@ export interface ReplayHint {
  * One step of a replay.
  *
  * - `event`: a stored Event. In a replay from an offset, it includes its own `offset`.
- * - `exhausted`: a gap marker, which precedes the session's Events if some after the requested
- *   position are missing. `epoch` and `seq` identify the next stored Event.
+ * - `exhausted`: a gap marker, which stands where Events are missing. A session can have several.
+ *   `epoch` and `seq` identify the next stored Event.
  * - `session-end`: ends each session, even one with no Events.
  *
  * On `session-end`, `gap` means that Events are missing but there's no later Event to point to.
  * Send a gap marker before the session's next live Event, using that Event's position.
  *
- * If the buffer knows nothing about the session, or only has starts of runs and questions, which
- * may be resends, `after` also holds the position that the consumer has reached. In that case, send
- * no marker if the next live Event starts the session, directly follows `after`, or is no later
- * than it. If that Event may be a resend too, check the next one as well.
+ * If Events only may be missing, `after` also holds the position that the consumer has reached.
+ * That's so after a loss, or if the buffer has nothing of the session but starts of runs and
+ * questions, which may be resends. In that case, send no marker if the next live Event starts the
+ * session, directly follows `after`, or is no later than it. If that Event may be a resend too,
+ * check the next one as well.
  */
 export type Replayed =
   | { readonly type: 'event'; readonly wire: WireEvent; readonly offset?: number }

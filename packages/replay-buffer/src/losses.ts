@@ -1,5 +1,5 @@
 /** Beyond this many losses, the oldest is forgotten. */
-const MAX_LOSSES = 1000;
+export const MAX_LOSSES = 1000;
 
 /** The offsets of a log's latest losses. */
 export class Losses {

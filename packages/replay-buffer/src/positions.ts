@@ -1,8 +1,8 @@
 import { type AepEvent, comparePositions, positionOf, type SeqPosition } from '@aepkit/envelope';
-import { isNextPosition, mayBeResent } from '@aepkit/envelope/internal';
+import { mayBeResent } from '@aepkit/envelope/internal';
 
 /** Whether no Event can precede this one: `session.started`, or position (0, 0) (AEP-0003 §5). */
-export function isSessionStart({ type }: AepEvent, { epoch, seq }: SeqPosition): boolean {
+export function isSessionStart(type: string | undefined, { epoch, seq }: SeqPosition): boolean {
   return type === 'session.started' || (epoch === 0 && seq === 0);
 }
 
@@ -13,8 +13,13 @@ export function isSessionStart({ type }: AepEvent, { epoch, seq }: SeqPosition):
  */
 export function hasGapBefore(event: AepEvent, after: SeqPosition): boolean {
   const position = positionOf(event);
-  if (position === undefined || isSessionStart(event, position)) return false;
-  return comparePositions(position, after) > 0 && !isNextPosition(position, after);
+  if (position === undefined || isSessionStart(event.type, position)) return false;
+  return isJump(after, position);
+}
+
+/** Whether an Event could lie between a position and a later one. */
+export function isJump(from: SeqPosition, to: SeqPosition): boolean {
+  return to.epoch === from.epoch ? to.seq > from.seq + 1 : to.epoch > from.epoch;
 }
 
 /**

@@ -5,7 +5,7 @@ import {
   sessionKey,
   type WireEvent,
 } from '@aepkit/envelope';
-import { compareStored, isNextPosition, mayBeResent } from '@aepkit/envelope/internal';
+import { compareStored } from '@aepkit/envelope/internal';
 import type { BoundedMap } from '@aepkit/utils';
 
 import { FOREIGN_OVERHEAD_BYTES, nameBytes, SESSION_OVERHEAD_BYTES } from './memory.js';
@@ -42,8 +42,6 @@ interface BufferOptions {
   readonly share: Share;
   /** The highest evicted position. */
   readonly evictedTo: SeqPosition | undefined;
-  /** Whether the Event that the buffer is created for starts the session. */
-  readonly isStartKnown: boolean;
 }
 
 /** Stored Events of one `(source, session)`. Never empty. */
@@ -62,17 +60,13 @@ export class SessionBuffer {
   foreign: Map<Share, SortedList<ForeignEvent>> | undefined;
   /** The highest evicted position. */
   evictedTo: SeqPosition | undefined;
-  /** An upstream has lost Events before this position. */
-  lostBefore: SeqPosition | undefined;
-  readonly #isStartKnown: boolean;
 
-  constructor({ group, owner, share, evictedTo, isStartKnown }: BufferOptions) {
+  constructor({ group, owner, share, evictedTo }: BufferOptions) {
     this.group = group;
     this.key = sessionKey(owner);
     this.owner = owner;
     this.share = share;
     this.evictedTo = evictedTo;
-    this.#isStartKnown = isStartKnown;
   }
 
   addForeign(event: ForeignEvent): void {
@@ -88,57 +82,11 @@ export class SessionBuffer {
     if (list?.size === 0) this.foreign?.delete(event.share);
   }
 
-  /** Records an upstream's loss. `evictedTo` is the position just before `earliest`. */
-  lose(earliest: SeqPosition, evictedTo: SeqPosition): void {
-    if (!isBelow(earliest, this.lostBefore)) {
-      this.lostBefore = { epoch: earliest.epoch, seq: earliest.seq };
-    }
-    this.raiseEvicted(evictedTo);
-  }
-
   /** Marks everything up to a position as evicted. The mark never moves backwards. */
   raiseEvicted(position: SeqPosition): void {
     if (this.evictedTo === undefined || comparePositions(position, this.evictedTo) > 0) {
       this.evictedTo = { epoch: position.epoch, seq: position.seq };
     }
-  }
-
-  /**
-   * Whether any Events after a position are missing. Once something has been evicted, `evictedTo`
-   * decides. Before that, they are if we never saw the session start, and there's room for an Event
-   * between the position and the earliest stored one. A jump after resent Events counts too.
-   */
-  hasGapAfter(position: SeqPosition): boolean {
-    if (this.#hasGapAfterResends(position)) return true;
-    if (this.evictedTo !== undefined) return comparePositions(position, this.evictedTo) < 0;
-    const { first } = this.events;
-    return (
-      !this.#isStartKnown &&
-      first !== undefined &&
-      comparePositions(position, first) < 0 &&
-      !isNextPosition(first, position)
-    );
-  }
-
-  /**
-   * Whether the last Event may be a resend, and so says nothing about what came after it. Either a
-   * consumer at this position has seen later Events, or the session has had nothing but starts.
-   */
-  mayEndInResend(position: SeqPosition): boolean {
-    const { last } = this.events;
-    if (isBelow(last, position)) return mayBeResent(last?.type);
-    for (const { type } of this.events) if (!mayBeResent(type)) return false;
-    return this.evictedTo === undefined;
-  }
-
-  #hasGapAfterResends(position: SeqPosition): boolean {
-    let previous: SeqPosition | undefined;
-    for (const event of this.events) {
-      if (previous && isBelow(previous, event) && !isNextPosition(event, previous)) return true;
-      if (!mayBeResent(event.type)) break;
-      previous = isBelow(event, position) ? position : event;
-    }
-    return false;
   }
 }
 

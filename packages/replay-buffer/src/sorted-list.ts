@@ -70,6 +70,14 @@ export class SortedList<T> {
     }
   }
 
+  /** Returns the last item that passes `test`, among those for which `isBefore` is true. */
+  findLast(isBefore: (item: T) => boolean, test: (item: T) => boolean): T | undefined {
+    const { chunkIndex, chunk, index } = this.#locate(isBefore);
+    let found = chunk.findLast((item, at) => at < index && test(item));
+    for (let at = chunkIndex - 1; at >= 0; at -= 1) found ??= this.#chunks[at]?.findLast(test);
+    return found;
+  }
+
   has(item: T): boolean {
     const { chunk, index } = this.#locate((other) => this.#compare(other, item) < 0);
     return chunk[index] === item;

@@ -130,11 +130,10 @@ describe('two sources that share a session name', () => {
 
   it('replay sends one marker for both sources, with the lowest following position [B-214]', () => {
     const buffer = both(3);
-    expect(words(buffer, at(0))).toBe('0:1 0:2 0:2 0:3 0:4 .s');
-    fill(buffer, [6], { source: 'aep://h/1' });
-    fill(buffer, [9], { source: 'aep://h/2' });
-    expect(words(buffer, at(0))).toBe('!s 0:2 0:2 0:2 0:3 0:4 0:6 0:9 .s');
-    expect(words(buffer, at(1))).toBe('0:2 0:2 0:3 0:4 0:6 0:9 .s');
+    expect(words(buffer, at(1))).toBe('0:2 0:2 0:3 0:4 .s');
+    expect(words(buffer, at(0))).toBe('!s 0:2 0:2 0:2 0:3 0:4 .s');
+    fill(buffer, [5], { source: 'aep://h/1' });
+    expect(words(buffer, at(1))).toBe('!s 0:3 0:3 0:4 0:5 .s');
   });
 
   it('replay sends a marker if one of the sources was evicted completely', () => {
@@ -217,15 +216,26 @@ describe('a session that was evicted whole', () => {
 });
 
 describe('Events that are missing where this buffer is filled from', () => {
-  it('missed() treats Events as evicted, and leaves stored ones before the position out [B-100]', () => {
+  it('missed() puts the marker between the stored Events and the later ones [B-100]', () => {
     const buffer = new ReplayBuffer();
     fill(buffer, range(0, 5));
     buffer.missed({ session: 's', epoch: 0, seq: 9 });
+    expect(words(buffer, at(4))).toBe('0:5 .s~');
     fill(buffer, [9, 10]);
-    expect(words(buffer, at(2))).toBe('!s 0:9 0:9 0:10 .s');
+    expect(words(buffer, at(3))).toBe('0:4 0:5 !s 0:9 0:9 0:10 .s');
     expect(words(buffer, at(5))).toBe('!s 0:9 0:9 0:10 .s');
     expect(words(buffer, at(8))).toBe('0:9 0:10 .s');
-    expect(buffer.admit(wire({ seq: 7 }))).toBe('late');
+    fill(buffer, [7]);
+    expect(words(buffer, at(5))).toBe('!s 0:7 0:7 !s 0:9 0:9 0:10 .s');
+  });
+
+  it('missed() gives a marker if it comes after later Events, unless those before are there', () => {
+    const buffer = new ReplayBuffer();
+    fill(buffer, [0, 1, 2, 5]);
+    buffer.missed({ session: 's', epoch: 0, seq: 2 });
+    expect(words(buffer, at(0))).toBe('0:1 0:2 0:5 .s~');
+    buffer.missed({ session: 's', epoch: 0, seq: 5 });
+    expect(words(buffer, at(2))).toBe('!s 0:5 0:5 .s~');
   });
 
   it('missed() works for a session without stored Events, whatever its source', () => {

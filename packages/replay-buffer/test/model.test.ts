@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest';
 
 import { ReplayBuffer, type Replayed, ReplayEvictedError, type ReplayFrom } from '../src/index.js';
 import { ALL, wire, word, words } from './events.js';
-import { Model } from './model.js';
+import { Model, type Snapshot } from './model.js';
 
 const SESSIONS = ['a', 'b', 'c'];
 const SOURCES = ['aep://h/1', 'aep://h/2'];
@@ -103,26 +103,21 @@ function lowest(list: readonly Position[]): [string, Position][] {
 
 function bySession(queue: [string, Position | undefined][], upTo: number): Expectation {
   let session: string | undefined;
-  let gap = '';
-  let pending: { readonly word: string; readonly held: () => boolean }[] = [];
+  let end = (): string[] => [];
+  let pending: Snapshot = [];
   return (model) => {
-    const step: string[] = [];
     if (session === undefined) {
       const next = queue.shift();
       if (next === undefined) return 'done';
       session = next[0];
-      const replay = model.replay(session, next[1], upTo);
-      pending = [...replay.events];
-      gap = replay.gap;
-      if (replay.marker !== undefined) step.push(replay.marker);
+      ({ events: pending, end } = model.replay(session, next[1], upTo));
     } else if (pending.some((each) => !each.held())) {
       return 'gone';
     }
-    const event = pending.shift();
-    if (event !== undefined) return [...step, event.word];
-    step.push(`.${session}${gap}`);
-    session = undefined;
-    return step;
+    const [event, ...rest] = pending;
+    pending = rest;
+    if (event === undefined) session = undefined;
+    return event?.words ?? end();
   };
 }
 

@@ -23,13 +23,13 @@ interface Held {
   readonly buffer: Buffer | undefined;
 }
 
+const hasPosition = (one: Held): boolean => one.wire.event.seq !== undefined;
+
 interface Buffer {
   readonly session: string;
   readonly source: string;
-  readonly startKnown: boolean;
   readonly born: number;
   evictedTo: Pair | undefined;
-  lostBefore?: Pair;
 }
 
 interface Pair {
@@ -37,7 +37,7 @@ interface Pair {
   readonly seq: number;
 }
 
-export type Snapshot = readonly { readonly word: string; readonly held: () => boolean }[];
+export type Snapshot = readonly { readonly words: string[]; readonly held: () => boolean }[];
 
 const less = (a: Pair, b: Pair) => a.epoch < b.epoch || (a.epoch === b.epoch && a.seq < b.seq);
 const cmp = (a: Pair, b: Pair) =>
@@ -155,10 +155,10 @@ export class Model {
       }
       return 'unbuffered';
     }
-    return this.#store(wire, buffer ?? this.#createBuffer(wire, session, place), place);
+    return this.#store(wire, buffer ?? this.#createBuffer(wire, session), place);
   }
 
-  #createBuffer({ event: { source, type } }: WireEvent, session: string, place: Pair): Buffer {
+  #createBuffer({ event: { source } }: WireEvent, session: string): Buffer {
     if (this.buffers.length >= this.#options.maxSessions) this.#evictWhole(this.buffers[0]!);
     const known = this.gone.find((each) => each.session === session && each.source === source);
     this.gone = this.gone.filter((each) => each !== known);
@@ -166,7 +166,6 @@ export class Model {
       session,
       source,
       born: this.order + 1,
-      startKnown: type === 'session.started' || (place.epoch === 0 && place.seq === 0),
       evictedTo: known?.place,
     };
   }
@@ -194,18 +193,11 @@ export class Model {
     if (epoch === 0 && seq === 0) return;
     const place =
       seq > 0 ? { epoch, seq: seq - 1 } : { epoch: epoch - 1, seq: Number.MAX_SAFE_INTEGER };
-    const buffers = this.buffers
-      .filter((buffer) => buffer.session === session)
-      .sort((a, b) => a.born - b.born);
-    for (const buffer of buffers) {
-      const { lostBefore } = buffer;
-      if (lostBefore === undefined || less(lostBefore, { epoch, seq })) {
-        buffer.lostBefore = { epoch, seq };
-      }
-      this.#raise(buffer, place);
-    }
+    const own = this.#numbered(session);
+    const isReportedLate =
+      own.some((one) => less(place, one)) && !own.some((one) => cmp(one, place) === 0);
     const known = this.gone.find((each) => each.session === session && each.source === '');
-    if (buffers.length === 0 && (known === undefined || less(known.place, place))) {
+    if ((own.length === 0 || isReportedLate) && (known === undefined || less(known.place, place))) {
       this.#remember(session, '', place);
     }
   }
@@ -220,43 +212,61 @@ export class Model {
     session: string,
     after: Position | undefined,
     upTo: number,
-  ): {
-    readonly marker: string | undefined;
-    readonly gap: '' | '?' | '~';
-    readonly events: Snapshot;
-  } {
-    const buffers = this.buffers.filter((buffer) => buffer.session === session);
-    const follows = this.held
-      .filter(({ buffer }) => buffer?.session === session)
-      .filter((one) => after === undefined || !less(one, one.buffer!.lostBefore ?? one))
-      .sort((a, b) => cmp(a, b) || a.order - b.order)
-      .map((one) => ({ one, foreign: one.wire.event.seq === undefined }))
-      .filter(
-        ({ one, foreign }) =>
-          after === undefined || (foreign ? !less(one, after) : less(after, one)),
-      );
-    const events = follows.filter(({ one }) => one.order <= upTo);
-    let marker: string | undefined;
-    let gap: '' | '?' | '~' =
-      after !== undefined &&
-      buffers.length === 0 &&
-      !this.gone.some((each) => each.session === session)
-        ? '~'
-        : '';
-    if (after !== undefined && this.#predates(session, buffers, after)) {
-      const first =
-        events.find(({ foreign }) => !foreign) ?? follows.find(({ foreign }) => !foreign);
-      gap = first === undefined ? '?' : '';
-      if (first !== undefined) marker = `!${session} ${first.one.epoch}:${first.one.seq}`;
-    }
-    return {
-      marker,
-      gap,
-      events: events.map(({ one }) => ({
-        word: word({ type: 'event', wire: one.wire }),
-        held: () => this.held.includes(one),
-      })),
+  ): { readonly events: Snapshot; readonly end: () => string[] } {
+    const sorted = this.held
+      .filter(({ buffer, order }) => buffer?.session === session && order <= upTo)
+      .sort((a, b) => cmp(a, b) || a.order - b.order);
+    const toStep = (one: Held, marker: string[] = []) => ({
+      words: [...marker, word({ type: 'event', wire: one.wire })],
+      held: () => this.held.includes(one),
+    });
+    if (after === undefined)
+      return { events: sorted.map((one) => toStep(one)), end: () => [`.${session}`] };
+
+    const numbered = sorted.filter(hasPosition);
+    const later = numbered.filter((one) => less(after, one));
+    const distinct = later.filter((one, i) => i === 0 || less(later[i - 1]!, one));
+    const { perSession } = this.#options;
+    const floor = distinct.at(-perSession) ?? after;
+    const evicted = [
+      ...this.buffers.flatMap((each) => (each.session === session ? (each.evictedTo ?? []) : [])),
+      ...this.gone.flatMap((each) => (each.session === session ? each.place : [])),
+    ];
+    const isDue = (one: Held) => !less(one, floor) && (!hasPosition(one) || less(after, one));
+    let hasGap = distinct.length > perSession || evicted.some((place) => less(after, place));
+    let previous = numbered.findLast((one) => !less(after, one));
+    let reached: Pair = after;
+    const isUnknown = () => previous === undefined && evicted.length === 0;
+    const hasLoss = (from: number, to: number) => this.losses.some((at) => at > from && at <= to);
+    const isGapBefore = (one: Held): boolean => {
+      if (one.epoch === reached.epoch && one.seq <= reached.seq + 1) return false;
+      const { type, source } = one.wire.event;
+      const isStart = type === 'session.started' || (one.epoch === 0 && one.seq === 0);
+      if (isUnknown()) return !isStart;
+      if (!isStart && one.seq > 0 && (previous?.wire.event.source ?? source) !== source)
+        return true;
+      const { order = 0 } = previous ?? {};
+      return hasLoss(order < one.order ? order : 0, one.order);
     };
+    const toMarker = ({ epoch, seq }: Pair) => `!${session} ${epoch}:${seq}`;
+    const events = sorted.filter(isDue).map((one) => {
+      if (!hasPosition(one)) return toStep(one);
+      const marker = hasGap || isGapBefore(one) ? [toMarker(one)] : [];
+      hasGap = false;
+      previous = reached = one;
+      return toStep(one, marker);
+    });
+    const end = (): string[] => {
+      const isOpen = isUnknown() || hasLoss(previous?.order ?? 0, upTo);
+      if (!hasGap) return [`.${session}${isOpen ? '~' : ''}`];
+      const next = this.#numbered(session).filter(isDue).sort(cmp)[0];
+      return next === undefined ? [`.${session}?`] : [toMarker(next), `.${session}`];
+    };
+    return { events, end };
+  }
+
+  #numbered(session: string): Held[] {
+    return this.held.filter((one) => hasPosition(one) && one.buffer?.session === session);
   }
 
   isHeld(order: number): Held | undefined {
@@ -267,22 +277,6 @@ export class Model {
     return this.held
       .filter((one) => one.wire.event.seq !== undefined && one.buffer === buffer)
       .sort((a, b) => cmp(a, b) || a.order - b.order);
-  }
-
-  #predates(session: string, buffers: readonly Buffer[], after: Pair): boolean {
-    const one = (buffer: Buffer): boolean => {
-      if (buffer.evictedTo !== undefined) return less(after, buffer.evictedTo);
-      const first = this.sequenced(buffer)[0]!;
-      return (
-        !buffer.startKnown &&
-        less(after, first) &&
-        !(after.epoch === first.epoch && after.seq === first.seq - 1)
-      );
-    };
-    return (
-      buffers.some(one) ||
-      this.gone.some((each) => each.session === session && less(after, each.place))
-    );
   }
 
   #foreign(buffer: Buffer | undefined): Held[] {

@@ -26,7 +26,7 @@ interface Unfinished {
   progress?: SessionProgress;
   /** Whether a read stopped within it, and the log has yet to show that it still has it. */
   isInterrupted?: boolean;
-  /** The last gap marker, which the log repeats if it's asked from the same position. */
+  /** The last gap marker. The log repeats markers if it's asked from before them. */
   marker?: SeqPosition;
 }
 
@@ -100,9 +100,10 @@ export class PositionReplay implements ReplaySource {
   #ifNew(marker: ExhaustedItem): ExhaustedItem | undefined {
     const session = this.#sessions.get(marker.session);
     if (session === undefined) return marker;
-    const isRepeat = session.marker !== undefined && comparePositions(session.marker, marker) === 0;
+    const isRepeat = session.marker !== undefined && comparePositions(marker, session.marker) <= 0;
+    if (isRepeat) return undefined;
     session.marker = marker;
-    return isRepeat ? undefined : marker;
+    return marker;
   }
 
   #finish(end: SessionEnd): SessionEnd {

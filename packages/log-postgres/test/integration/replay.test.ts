@@ -93,6 +93,7 @@ describe('a replay in PostgreSQL (needs an installed server)', { timeout: 240_00
         const unlimited = memoryLog();
         const used = new Set<string>();
         const replays = [];
+        let commands = 0;
         for (const [index, { events, commanded, positions }] of steps.entries()) {
           const batch: WireEvent[] = [];
           for (const event of events) {
@@ -101,7 +102,8 @@ describe('a replay in PostgreSQL (needs an installed server)', { timeout: 240_00
             if (!used.has(id)) batch.push(buildWire({ ...event, source, id }));
             used.add(id);
           }
-          if (commanded !== null && !hasTwoSources) {
+          // Memory only keeps as many commands as Events.
+          if (commanded !== null && !hasTwoSources && commands++ < buffer) {
             batch.push(command(commanded, `command${index}`));
           }
           expect(await log.append(batch)).toEqual(await unlimited.append(batch));
@@ -119,7 +121,10 @@ describe('a replay in PostgreSQL (needs an installed server)', { timeout: 240_00
         // Neither later commits nor a restart change a replay up to an offset.
         const reopened = await open({ buffer });
         for (const { from, upTo, expected } of replays) {
-          expect(await bySession(reopened, from, upTo)).toEqual(expected);
+          // Memory forgets which source an evicted Event had, and so where another takes over.
+          const compared = (steps: typeof expected) =>
+            steps.filter((step) => !hasTwoSources || typeof step === 'string');
+          expect(compared(await bySession(reopened, from, upTo))).toEqual(compared(expected));
         }
         await reopened.close();
       },
@@ -149,13 +154,14 @@ describe('a replay in PostgreSQL (needs an installed server)', { timeout: 240_00
     expect(await log.append([at('a', 0), at('a', 0, SECOND)])).toEqual(['admitted', 'admitted']);
   });
 
-  it('two Events at one position keep their order, and both count for the buffer', async () => {
+  it('two Events at one position keep their order, and count once for the buffer', async () => {
     const log = await open({ buffer: 2 });
     await log.append([at('a', 0), at('a', 1, { id: 'first' }), at('a', 1, { id: 'second' })]);
     expect(await told(log, after('a', 0))).toBe('first second /a');
     await log.append([at('a', 2)]);
-    expect(await told(log, after('a', 0))).toBe('!1 second a2 /a');
-    expect(await told(log, after('a', 1))).toBe('a2 /a');
+    expect(await told(log, after('a', 0))).toBe('first second a2 /a');
+    await log.append([at('a', 3)]);
+    expect(await told(log, after('a', 0))).toBe('!2 a2 a3 /a');
   });
 
   it("gap markers follow each process's own buffer size", async () => {
@@ -164,23 +170,22 @@ describe('a replay in PostgreSQL (needs an installed server)', { timeout: 240_00
     expect(await told(await open({ buffer: 1 }), after('a', 2))).toBe('!4 a4 /a');
   });
 
-  it("a session's start is known only if session.started is its first Event to arrive", async () => {
+  it("a session's start is known if its lowest Event is session.started, however late that came", async () => {
     const log = await open();
     const started = { type: 'session.started' };
     await log.append([at('a', 5, started), at('b', 6), at('b', 5, started)]);
     expect(await told(log, after('a', 0))).toBe('a5 /a');
-    expect(await told(log, after('b', 0))).toBe('!5 b5 b6 /b');
-    expect(await told(log, after('b', 4))).toBe('b5 b6 /b');
+    expect(await told(log, after('b', 0))).toBe('b5 b6 /b');
   });
 
-  it("commands have a limit of their own, so they can't evict a session's Events", async () => {
+  it("commands don't count for the buffer", async () => {
     const log = await open({ buffer: 2 });
     await log.append([
       at('a', 0),
       at('a', 1),
       ...['w', 'x', 'y', 'z'].map((id) => command('a', id)),
     ]);
-    expect(await told(log, after('a', -1))).toBe('a0 a1 y z /a');
+    expect(await told(log, after('a', -1))).toBe('a0 a1 w x y z /a');
   });
 
   it('only a cursor replays a command before its session, and nothing replays an Event without one', async () => {

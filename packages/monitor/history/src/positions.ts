@@ -1,32 +1,16 @@
 import { hash } from 'node:crypto';
 
 import type { SeqPosition } from '@aepkit/envelope';
-import { prefixRoot, type StoredPosition } from '@aepkit/envelope/internal';
-import { MIN_POSITION, UPPER_BOUND } from '@aepkit/hub/internal';
+import { prefixRoot } from '@aepkit/envelope/internal';
+import { SEQUENCED } from '@aepkit/hub/internal';
 
 import type { Database } from './database.js';
 import { NO_SOURCE } from './schema.js';
 
-export interface EventRange {
-  readonly sessionId: number;
-  /** Value of `events.kind`, such as `SEQUENCED` for Events with a position of their own. */
-  readonly kind: number;
-  /** The lowest position to include. */
-  readonly floor?: SeqPosition | undefined;
-  /** The highest offset to include. */
-  readonly upTo?: number;
-}
-
-/** Returns the n-th highest position in a range, counting from 1. Takes O(n) time. */
-export function nthHighest(
-  db: Database,
-  n: number,
-  { sessionId, kind, floor = MIN_POSITION, upTo = UPPER_BOUND }: EventRange,
-): StoredPosition | undefined {
-  if (n === Infinity) return undefined;
-  const sql = `SELECT epoch, seq, offset FROM events WHERE session = ? AND kind = ? AND (epoch, seq) >= (?, ?) AND offset <= ?
-    ORDER BY epoch DESC, seq DESC, offset DESC LIMIT 1 OFFSET ?`;
-  return db.get(sql, sessionId, kind, floor.epoch, floor.seq, upTo, n - 1);
+/** Returns the highest position in a session's row. */
+export function highestPosition(db: Database, sessionId: number): SeqPosition | undefined {
+  const sql = `SELECT epoch, seq FROM events WHERE session = ? AND kind = ${SEQUENCED} ORDER BY epoch DESC, seq DESC LIMIT 1`;
+  return db.get(sql, sessionId);
 }
 
 /** Tombstones store a hash, so a deleted session's name doesn't remain in the file. */

@@ -2,11 +2,11 @@
 // none, and is sorted after a sequenced Event, its anchor.
 import { UNKNOWN } from '@aepkit/access/internal/principal';
 import { comparePositions, type SeqPosition } from '@aepkit/envelope';
-import { MIN_POSITION, SEQUENCED } from '@aepkit/hub/internal';
+import { MIN_POSITION } from '@aepkit/hub/internal';
 import { fitToHeap } from '@aepkit/utils';
 
 import type { Database } from './database.js';
-import { findDeletionTime, nthHighest } from './positions.js';
+import { findDeletionTime, highestPosition } from './positions.js';
 import { NO_SOURCE } from './schema.js';
 
 const CACHE_CHARS = fitToHeap(32 * 1024 ** 2);
@@ -34,13 +34,11 @@ interface FirstEvent {
   readonly agent: string;
   readonly sender: string;
   readonly offset: number;
-  /** Nothing can have come before it (AEP-0003 §5). */
-  readonly isStart: boolean;
 }
 
 /** Never reuses a deleted session's id, since its Events may still be waiting to be erased. */
 const INSERT = `INSERT INTO sessions (session, name, source, agent, first_offset, start_known, sender)
-  VALUES (1 + max((SELECT ifnull(max(session), 0) FROM sessions), (SELECT ifnull(max(session), 0) FROM deleted)), ?, ?, ?, ?, ?, ?) RETURNING session`;
+  VALUES (1 + max((SELECT ifnull(max(session), 0) FROM sessions), (SELECT ifnull(max(session), 0) FROM deleted)), ?, ?, ?, ?, 0, ?) RETURNING session`;
 
 /**
  * The writer's cache of sources and sessions. Replace it between transactions when it's full, and
@@ -83,7 +81,7 @@ export class SessionCache {
     );
     const bySource = new Map<number, Session>();
     for (const { source, id, events } of rows) {
-      const maxPosition = nthHighest(this.#db, 1, { sessionId: id, kind: SEQUENCED });
+      const maxPosition = highestPosition(this.#db, id);
       bySource.set(source, { id, events, maxPosition });
     }
 
@@ -102,15 +100,12 @@ export class SessionCache {
     group.sender = sender;
   }
 
-  open(name: string, source: number, { agent, sender, offset, isStart }: FirstEvent): Session {
+  open(name: string, source: number, { agent, sender, offset }: FirstEvent): Session {
     const group = this.group(name);
-    const { bySource, deletedAt } = group;
-    // If a session of this name was deleted, it had earlier Events, even if `isStart` is true.
-    const isStartKnown = isStart && deletedAt === undefined;
-    const id = this.#db.value(INSERT, name, source, agent, offset, Number(isStartKnown), sender);
+    const id = this.#db.value(INSERT, name, source, agent, offset, sender);
     if (source !== NO_SOURCE) group.sender = sender;
     const session = { id: Number(id), events: 0, maxPosition: undefined };
-    bySource.set(source, session);
+    group.bySource.set(source, session);
     this.#chars += ENTRY_CHARS;
     return session;
   }

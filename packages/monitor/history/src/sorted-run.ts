@@ -71,10 +71,6 @@ export class Merge {
     this.#direction = direction;
   }
 
-  get first(): SortedRow | undefined {
-    return this.#heads.at(-1)?.row;
-  }
-
   add(run: Iterator<SortedRow>, source?: string): void {
     const next = run.next();
     if (next.done === true) return;

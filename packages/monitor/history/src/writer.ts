@@ -224,18 +224,16 @@ export class Writer {
     { source, name, existing }: { source: number; name: string; existing: Session | undefined },
     position: SeqPosition,
   ): Admission {
-    const [id, type, _time, json, [_uri, _name, agent]] = row;
+    const [id, , _time, json, [_uri, _name, agent]] = row;
     const isHighest = comparePositions(position, existing?.maxPosition ?? MIN_POSITION) > 0;
     // On the fast path (a known session and a new highest position), the insert detects duplicates.
     // Otherwise check first, since a duplicate must not open a session (AEP-0003 §5).
     const isFastPath = existing !== undefined && isHighest;
     if (!isFastPath && this.#isStored(id, source)) return 'duplicate';
 
-    const isStart = type === 'session.started' || (position.epoch === 0 && position.seq === 0);
     const { sender } = this.#batch;
     const session =
-      existing ??
-      this.#sessions.open(name, source, { agent, sender, offset: this.offset + 1, isStart });
+      existing ?? this.#sessions.open(name, source, { agent, sender, offset: this.offset + 1 });
     const isNew = this.#insert(row, source, { session, kind: SEQUENCED, position });
     if (!isNew) return 'duplicate';
 
@@ -269,7 +267,6 @@ export class Writer {
         agent: '',
         sender: this.#batch.sender,
         offset: this.offset + 1,
-        isStart: false,
       });
     const position = { epoch: 0, seq: 0 };
     this.#insert(row, source, { session, kind: UNANCHORED, position });

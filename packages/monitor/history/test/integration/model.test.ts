@@ -90,13 +90,16 @@ it('the history replays the same Events as the log in memory, also after it was 
         const unlimited = memoryLog();
         const used = new Set<string>();
         const looks: { start: ReplayFrom; upTo: number; expected: string[] }[] = [];
+        // Memory forgets which source an evicted Event had, and so where another takes over.
+        const compared = (words: string[]) => words.filter((word) => !shared || !word.includes('!'));
+        let commands = 0;
         let durable: EventLog = store.history;
         for (const [index, each] of steps.entries()) {
           if (each.type === 'resume') {
             const start = from(...each.positions);
             for (const look of [start, ALL]) {
               const expected = await shown(look === ALL ? unlimited : memory, look);
-              expect(await shown(durable, look)).toEqual(expected);
+              expect(compared(await shown(durable, look))).toEqual(compared(expected));
               looks.push({ start: look, upTo: durable.offset(), expected });
             }
             if (index % 7 === 3) durable = await store.reopen();
@@ -104,7 +107,8 @@ it('the history replays the same Events as the log in memory, also after it was 
           }
           const events: WireEvent[] = [];
           if (each.type === 'command') {
-            if (!shared) events.push(command(each.session));
+            // Memory only keeps as many commands as Events.
+            if (!shared && commands++ < buffer) events.push(command(each.session));
           } else {
             for (const { session, source, epoch, seq } of each.events) {
               const owner = shared ? source : 0;
@@ -119,7 +123,7 @@ it('the history replays the same Events as the log in memory, also after it was 
         }
         // A replay up to an offset always returns the same Events.
         for (const { start, upTo, expected } of looks) {
-          expect(await shown(durable, start, upTo)).toEqual(expected);
+          expect(compared(await shown(durable, start, upTo))).toEqual(compared(expected));
         }
       },
     ),

@@ -1,0 +1,170 @@
+// The rules of a replay by position (AEP-0003 §5), for every log. A log looks up a session's
+// positions and reads its Events. Which of them are due, and where a gap marker goes, is decided
+// here, without I/O.
+import { comparePositions, type ExhaustedItem, type SeqPosition } from '@aepkit/envelope';
+import { mayBeResent, type StoredPosition } from '@aepkit/envelope/internal';
+
+import type { Replayed } from './contracts.js';
+import { isBelow, isJump, isSessionStart } from './positions.js';
+
+/** Sorts before every Event. */
+export const MIN_POSITION: StoredPosition = { epoch: -1, seq: -1, offset: -1 };
+
+/** What applies to all the sessions of a replay. */
+export interface ReplayScope {
+  /** How many of a session's highest positions a resume reaches. */
+  readonly depth: number;
+  /** The last offset of the replay. */
+  readonly upTo: number;
+  /** Returns the first offset after this one at which Events may never have been stored. */
+  readonly findLoss: (offset: number) => number | undefined;
+}
+
+/** Anything that tells a session's sources apart. Undefined if it's unknown. */
+export type SourceKey = string | number | undefined;
+
+/** A session, and what the log knows about the consumer's position in it. */
+export interface SessionStart {
+  readonly session: string;
+  /** Without it, everything is due, and there are no gap markers. */
+  readonly after?: SeqPosition | undefined;
+  /**
+   * The highest stored Event at or below `after`. Types that `mayBeResent` don't count, since an
+   * emitter also sends those to a log that has lost the rest.
+   */
+  readonly previous?: { readonly offset: number; readonly source: SourceKey } | undefined;
+  /** The highest position that the log remembers deleting. */
+  readonly evicted?: SeqPosition | undefined;
+}
+
+/**
+ * One session's replay, with all its sources merged. Call {@link countBack} until it returns false,
+ * then {@link advance} for each Event that {@link isDue}, in the order of `compareStored`, and
+ * finally {@link end}.
+ *
+ * A jump in position is no gap in itself, since a filtered copy has those, and so has a new epoch.
+ * It's one if a loss lies in between, or if the log may have missed how the Event's source began.
+ */
+export class SessionReplay {
+  readonly session: string;
+  /** Nothing below this position is due. */
+  floor: SeqPosition;
+  readonly #scope: ReplayScope;
+  readonly #after: SeqPosition | undefined;
+  #counted = 0;
+  #lowestCounted: SeqPosition | undefined;
+  #reached: SeqPosition;
+  #reachedOffset: number;
+  #reachedSource: SourceKey;
+  /** Whether Events are missing after `#reached`. */
+  #hasGap: boolean;
+  /** Whether the log may have missed the session's start. */
+  #isInDoubt: boolean;
+
+  constructor({ session, after, previous, evicted }: SessionStart, scope: ReplayScope) {
+    this.session = session;
+    this.floor = after ?? MIN_POSITION;
+    this.#scope = scope;
+    this.#after = after;
+    this.#reached = this.floor;
+    this.#reachedOffset = previous?.offset ?? 0;
+    this.#reachedSource = previous?.source;
+    this.#hasGap = isBelow(after, evicted);
+    this.#isInDoubt = after !== undefined && previous === undefined && evicted === undefined;
+  }
+
+  /** Whether {@link advance} needs this Event's type, which a log may have to parse. */
+  needsType(event: SeqPosition): boolean {
+    return this.#isInDoubt || (this.#after !== undefined && isJump(this.#reached, event));
+  }
+
+  /** Whether a session with at most this many Events needs {@link countBack}. */
+  mayReachDepth(events: number): boolean {
+    return this.#after !== undefined && events >= this.#scope.depth;
+  }
+
+  /**
+   * Applies the depth. Pass the session's positions from the highest down, for as long as it
+   * returns true. Events that share a position count once, so that sources don't displace each
+   * other.
+   */
+  countBack(position: SeqPosition): boolean {
+    const after = this.#after;
+    if (after === undefined || !isBelow(after, position)) return false;
+    if (this.#counted > 0 && !isBelow(position, this.#lowestCounted)) return true;
+    const { depth } = this.#scope;
+    if (this.#counted === depth) {
+      this.#hasGap = true;
+      return false;
+    }
+    this.#counted += 1;
+    this.#lowestCounted = position;
+    if (this.#counted === depth) this.floor = { epoch: position.epoch, seq: position.seq };
+    // Within an epoch, the numbers that are left limit how many more there can be.
+    return position.epoch !== after.epoch || this.#counted + position.seq - after.seq > depth;
+  }
+
+  /**
+   * @param isAnchored whether the Event has no position, and borrows the session's highest at the
+   * time it arrived. It follows that anchor, so one that's anchored at `after` is still due
+   */
+  isDue(position: SeqPosition, isAnchored: boolean): boolean {
+    if (comparePositions(position, this.floor) < 0) return false;
+    return isAnchored || this.#after === undefined || isBelow(this.#after, position);
+  }
+
+  /**
+   * Returns the gap marker that has to precede an Event, if any. Call it for each one that has a
+   * position of its own, even if the consumer doesn't want it.
+   */
+  advance(event: StoredPosition, source: SourceKey, type?: string): ExhaustedItem | undefined {
+    if (this.#after === undefined) return undefined;
+    const hasGap =
+      this.#hasGap || (isJump(this.#reached, event) && this.#isGapBefore(event, source, type));
+    this.#hasGap = false;
+    this.#isInDoubt &&= mayBeResent(type);
+    this.#reached = event;
+    this.#reachedOffset = event.offset;
+    this.#reachedSource = source;
+    return hasGap ? this.#marker(event) : undefined;
+  }
+
+  /** Call it instead of {@link advance} for an Event that can't be read. */
+  skipDamaged(): void {
+    this.#hasGap = this.#after !== undefined;
+  }
+
+  /** @param findNext returns the session's lowest position that's due, but after `upTo` */
+  end(findNext?: () => SeqPosition | undefined): Replayed[] {
+    const { session } = this;
+    const end = { type: 'session-end', session } as const;
+    if (this.#hasGap) {
+      const next = findNext?.();
+      return next === undefined ? [{ ...end, gap: true }] : [this.#marker(next), end];
+    }
+    if (this.#after === undefined) return [end];
+    // Only the session's next Event can show whether there's a gap.
+    const isOpen = this.#isInDoubt || this.#hasLoss(this.#reachedOffset, this.#scope.upTo);
+    const { epoch, seq } = this.#reached;
+    return [isOpen ? { ...end, gap: true, after: { epoch, seq } } : end];
+  }
+
+  #isGapBefore(event: StoredPosition, source: SourceKey, type: string | undefined): boolean {
+    const isMidway = event.seq > 0 && source !== (this.#reachedSource ?? source);
+    if ((this.#isInDoubt || isMidway) && !isSessionStart(type, event)) return true;
+    if (this.#isInDoubt && this.#reachedOffset === 0) return false;
+    // A late Event doesn't tell when the hole above it began.
+    return this.#hasLoss(
+      this.#reachedOffset < event.offset ? this.#reachedOffset : 0,
+      event.offset - 1,
+    );
+  }
+
+  #hasLoss(after: number, upTo: number): boolean {
+    return after < upTo && (this.#scope.findLoss(after) ?? Infinity) <= upTo;
+  }
+
+  #marker({ epoch, seq }: SeqPosition): ExhaustedItem {
+    return { type: 'exhausted', session: this.session, epoch, seq };
+  }
+}
