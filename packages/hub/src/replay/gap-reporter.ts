@@ -42,24 +42,21 @@ export class GapReporter {
   }
 
   /** Sends the markers that have to precede these Events. */
-  reportBefore({ batch, matched }: QueuedBatch): void {
+  reportBefore({ batch }: QueuedBatch): void {
     this.#isAfterGap = false;
     const last = batch.deliveries.findLast(({ wire }) => sourcePositionOf(wire) !== undefined);
     if (last !== undefined) this.#latest = sourcePositionOf(last.wire);
     if (this.#backlog === undefined) return;
-    for (const [i, { wire }] of batch.deliveries.entries()) {
+    for (const { wire } of batch.deliveries) {
       const marker = this.#backlog.recordSent(wire);
-      if (marker !== undefined) this.#markWithoutCursors(marker, matched[i] ?? this.#subscriptions);
+      if (marker !== undefined) this.#markWithoutCursors(marker);
     }
   }
 
   /** Reports the losses that no later Event has shown. */
   finish(): void {
     const { writer } = this.#host;
-    for (const marker of this.#backlog?.finish() ?? []) {
-      const concerned = this.#subscriptions.filter((each) => coversSession(each, marker.session));
-      this.#markWithoutCursors(marker, concerned);
-    }
+    for (const marker of this.#backlog?.finish() ?? []) this.#markWithoutCursors(marker);
     if (this.#backlog?.hasUnmarkedLoss !== true) return;
     for (const subscription of this.#subscriptions) {
       if (writer.hasCursors(subscription)) continue;
@@ -92,10 +89,13 @@ export class GapReporter {
     }
   }
 
-  #markWithoutCursors(marker: Exhausted, subscriptions: readonly LiveSubscription[]): void {
+  /** Nobody knows which filters the lost Events would have matched. */
+  #markWithoutCursors(marker: Exhausted): void {
     const { writer } = this.#host;
-    for (const subscription of subscriptions) {
-      if (!writer.hasCursors(subscription)) writer.sendMarker(marker, subscription);
+    for (const each of this.#subscriptions) {
+      if (!writer.hasCursors(each) && coversSession(each, marker.session)) {
+        writer.sendMarker(marker, each);
+      }
     }
   }
 }

@@ -181,3 +181,13 @@ it("one session's marker doesn't stand in for another's lost Event that came out
   await readAll(sink);
   expect(sink.story.join(' ')).toContain('(a from ');
 });
+
+it('a marker also reaches a subscription that does not want the Event after the hole', async () => {
+  const { subscribe, publish } = replayingHub({ perSession: 2 }, TINY_QUEUE);
+  const { sink, connection } = await subscribe({ filter: { value: { type: 'tool.*' } } }, 1);
+  connection.subscribe({ id: 'runs', filter: { value: { type: 'run.*' } } });
+  const lost = events('a1', { type: 'run.started', data: undefined });
+  await publish(...events('a0 b0'), ...lost, ...events('a2 a3'));
+  await readAll(sink);
+  expect(sink.seen).toContainEqual(expect.objectContaining({ type: 'exhausted', sub: 'runs' }));
+});
