@@ -91,7 +91,8 @@ it('the history replays the same Events as the log in memory, also after it was 
         const used = new Set<string>();
         const looks: { start: ReplayFrom; upTo: number; expected: string[] }[] = [];
         // Memory forgets which source an evicted Event had, and so where another takes over.
-        const compared = (words: string[]) => words.filter((word) => !shared || !word.includes('!'));
+        const compared = (words: string[]) =>
+          words.filter((word) => !shared || !word.includes('!'));
         let commands = 0;
         let durable: EventLog = store.history;
         for (const [index, each] of steps.entries()) {
