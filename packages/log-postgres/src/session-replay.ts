@@ -7,14 +7,14 @@ import {
   ANCHORED,
   type Direction,
   type Listing,
-  storedEvent,
   MAX_POSITION,
   MIN_POSITION,
   type Page,
   type Place,
-  replayListings,
   type ReplayBounds,
+  replayListings,
   SEQUENCED,
+  storedEvent,
 } from '@aepkit/hub/internal';
 import { Losses, MAX_LOSSES } from '@aepkit/replay-buffer/internal';
 
@@ -77,8 +77,8 @@ const selectSources = (order: 'ASC' | 'DESC'): string => `
   WHERE source IS NOT NULL`;
 
 /**
- * The Events at the offsets $1, in that order. The planner rules out partitions by the range from $2
- * to $3, or else by the list, which takes it longer.
+ * The Events at the offsets $1, in that order. The planner rules out partitions by the range from
+ * $2 to $3, or else by the list, which takes it longer.
  */
 const EVENTS = limitBytes(`
   SELECT json
@@ -110,7 +110,13 @@ interface Source {
   readonly expired: SeqPosition;
   readonly previous: StoredPosition | null;
   /** Columns are quicker to build than rows. */
-  readonly places: readonly [Column, Column, Column, Column, Column<string | null>] | null;
+  readonly places: readonly [
+    epochs: Column,
+    seqs: Column,
+    offsets: Column,
+    kinds: Column,
+    skippedTypes: Column<string | null>,
+  ];
 }
 
 /** A search for one session's places between two positions, which are both left out. */
@@ -122,7 +128,7 @@ interface Search {
   high: StoredPosition;
   places: Place[];
   previous?: StoredPosition & { readonly source: number };
-  readonly sources: Map<number, Source>;
+  readonly sources: Map<number, Pick<Source, 'events' | 'expired'>>;
 }
 
 export async function* replaySessions(
@@ -147,7 +153,8 @@ export async function* replaySessions(
     for (const { first, last } of direction > 0 ? slices : slices.reverse()) {
       const values = [JSON.stringify(searches.map(toRecord)), first, last, types, limit, isResume];
       for (const source of await query<Source>(sql, ...values, RESENT_TYPES)) {
-        addSource(searches[source.n] as Search, source);
+        const asked = searches[source.n];
+        if (asked !== undefined) addSource(asked, source);
       }
       for (const each of searches) {
         each.places = each.places.sort((a, b) => direction * compareStored(a, b)).slice(0, limit);
@@ -166,7 +173,7 @@ export async function* replaySessions(
       const range = direction > 0 ? { low: from } : { high: from };
       const next = { ...createSearch([name, after]), ...range, isFirst: false };
       await search([next], span, direction, listedPlaces);
-      if (direction > 0 && sources.some((known) => isOvertaken(known, next, from))) {
+      if (direction > 0 && isOvertaken(first, next, from)) {
         throw evictedError();
       }
       return { places: next.places, isLast: next.places.length < listedPlaces };
@@ -223,23 +230,30 @@ function toRecord({ name, isFirst, low, high }: Search, n: number): object {
 }
 
 function addSource(search: Search, row: Source): void {
-  const { session: source, previous, places } = row;
-  search.sources.set(source, { ...row, places: null });
+  const { session: source, events, expired, previous, places } = row;
+  search.sources.set(source, { events, expired });
   if (previous && compareStored(previous, search.previous ?? MIN_POSITION) > 0) {
     search.previous = { ...previous, source };
   }
-  const [epochs, seqs, offsets, kinds, types] = places ?? [];
+  const [epochs, seqs, offsets, kinds, types] = places;
   for (const [i, offset] of offsets?.entries() ?? []) {
-    const [epoch = 0, seq = 0, skippedType] = [epochs?.[i], seqs?.[i], types?.[i] ?? undefined];
-    const isAnchored = kinds?.[i] === ANCHORED;
-    search.places.push({ epoch, seq, offset, source, isAnchored, skippedType });
+    search.places.push({
+      epoch: epochs?.[i] ?? 0,
+      seq: seqs?.[i] ?? 0,
+      offset,
+      source,
+      isAnchored: kinds?.[i] === ANCHORED,
+      skippedType: types?.[i] ?? undefined,
+    });
   }
 }
 
 /** Whether a source has lost Events after a position since its first listing. */
-function isOvertaken(known: Source, { sources }: Search, from: SeqPosition): boolean {
-  const { expired = MAX_POSITION } = sources.get(known.session) ?? {};
-  return [known.expired, from].every((position) => comparePositions(expired, position) > 0);
+function isOvertaken(first: Search, { sources }: Search, from: SeqPosition): boolean {
+  return [...first.sources].some(([id, known]) => {
+    const { expired = MAX_POSITION } = sources.get(id) ?? {};
+    return comparePositions(expired, known.expired) > 0 && comparePositions(expired, from) > 0;
+  });
 }
 
 async function* readEvents(query: Query, places: readonly Place[], { events }: PageSizes) {

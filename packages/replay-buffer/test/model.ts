@@ -220,8 +220,9 @@ export class Model {
       words: [...marker, word({ type: 'event', wire: one.wire })],
       held: () => this.held.includes(one),
     });
-    if (after === undefined)
+    if (after === undefined) {
       return { events: sorted.map((one) => toStep(one)), end: () => [`.${session}`] };
+    }
 
     const numbered = sorted.filter(hasPosition);
     const later = numbered.filter((one) => less(after, one));
@@ -243,8 +244,9 @@ export class Model {
       const { type, source } = one.wire.event;
       const isStart = type === 'session.started' || (one.epoch === 0 && one.seq === 0);
       if (isUnknown()) return !isStart;
-      if (!isStart && one.seq > 0 && (previous?.wire.event.source ?? source) !== source)
+      if (!isStart && one.seq > 0 && (previous?.wire.event.source ?? source) !== source) {
         return true;
+      }
       const { order = 0 } = previous ?? {};
       return hasLoss(order < one.order ? order : 0, one.order);
     };

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 
 import { ReplayBuffer } from '../src/index.js';
-import { range, wire } from './events.js';
+import { wire } from './events.js';
 
 it('a position without an epoch is in epoch 0, and a sender can be a number', async () => {
   const wires = [0, 3].map((seq) => wire({ seq }));

@@ -1,5 +1,5 @@
-// Runs a replay by position on a log that lists positions in pages, and then reads Events by offset.
-// The rules are those of `SessionReplay`.
+// Runs a replay by position on a log that lists positions in pages, and then reads Events by
+// offset. The rules are those of `SessionReplay`.
 import type { WireEvent } from '@aepkit/envelope';
 import {
   attributesOf,

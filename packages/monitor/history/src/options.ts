@@ -9,7 +9,7 @@ export interface HistoryOptions {
   /** The database file. If missing, it and its folder are created with owner-only permissions. */
   readonly path: string;
   /**
-   * How many Events each session can replay, from 1 to `Infinity`. Advertise it as the
+   * How many positions of a session a resume reaches, from 1 to `Infinity`. Advertise it as the
    * `replay.buffer` capability.
    *
    * @defaultValue 10_000

@@ -5,13 +5,13 @@ import type { Replayed } from '@aepkit/hub';
 import { evictedError } from '@aepkit/hub/durable';
 import {
   ANCHORED,
-  storedEvent,
   MAX_POSITION,
   MIN_POSITION,
   type ReplayBounds,
   SEQUENCED,
   SessionReplay,
   type SessionStart,
+  storedEvent,
 } from '@aepkit/hub/internal';
 
 import { findLoss } from './cursor.js';
