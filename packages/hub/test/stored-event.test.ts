@@ -27,7 +27,17 @@ it.each([
 it('a stored string that is not an Event is reported as damage', () => {
   const damage = expect.objectContaining({ code: 'corrupt' }) as Error;
   expect(() => storedEvent('{"aep":').event).toThrow(damage);
-  expect(() => toWireEvent(storedEvent('{"aep":'))).toThrow(damage);
+  for (const json of ['{"aep":', '42', '[]']) {
+    expect(() => toWireEvent(storedEvent(json))).toThrow(damage);
+  }
+});
+
+it("a plugin's own copy of the writers takes a stored Event that is no longer valid", async () => {
+  vi.resetModules();
+  const copy = await import('@aepkit/envelope/internal');
+  const wire = storedEvent(`{${HEAD},"tenantId":"acme"}`);
+  expect(copy.toWireEvent).not.toBe(toWireEvent);
+  expect(copy.toWireEvent(wire)).toBe(wire);
 });
 
 it.each([`{${HEAD},"tenantId":"acme"}`, `{${HEAD}, "data":{"n":1,"n":2}}`])(

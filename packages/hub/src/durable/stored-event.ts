@@ -1,5 +1,6 @@
 import type { AepEvent, EventHead, WireEvent } from '@aepkit/envelope';
 import { parseStored, sealStored } from '@aepkit/envelope/internal';
+import { isObject } from '@aepkit/utils';
 
 import { LogError } from '../errors.js';
 
@@ -10,7 +11,9 @@ export function storedEvent(json: string, head?: EventHead): WireEvent {
 
 function parseOrReport(json: string): AepEvent {
   try {
-    return parseStored(json);
+    const event = parseStored(json);
+    if (!isObject(event as unknown)) throw new TypeError('the JSON is not an object');
+    return event;
   } catch (error) {
     throw new LogError(
       'corrupt',
