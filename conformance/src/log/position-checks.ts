@@ -13,7 +13,8 @@ const MAX_DEPTH = 10_000;
 /**
  * What's stored, the `seq` to resume after or `all`, and the replay. A number is an Event's `seq`,
  * and letters before it change the Event as in {@link CHANGES}. `r` is an Event without a position,
- * `lost5` an upstream's loss before 5, and `lost` an unknown one. `!5` is a gap marker.
+ * `lost5` an upstream's loss before 5, `lost` an unknown one, and `other` another session's. `!5`
+ * is a gap marker, and `!` a gap at the end.
  */
 type History = readonly [stored: string, after: number | 'all', replayed: string];
 
@@ -23,7 +24,6 @@ const CHANGES: Readonly<Record<string, Partial<AepEvent>>> = {
   b: { source: 'aep://localhost/agent/second' },
   e: { epoch: 1 },
   s: { type: 'session.started' },
-  q: { type: 'run.started' },
 };
 
 const ORDER: readonly History[] = [
@@ -45,8 +45,7 @@ const JUMPS: readonly History[] = [
   ['0 1 b2 b3', 0, '1 b2 b3'],
   ['0 1 be0 be1', 0, '1 be0 be1'],
   ['0 1 b7', 1, '!7 b7'],
-  ['q3 9', 3, '!9 9'],
-  ['2 q3 9', 3, '9'],
+  ['0 b0 b3 4 b7 9', 0, 'b3 4 b7 9'],
 ];
 
 const LOSSES: readonly History[] = [
@@ -58,6 +57,12 @@ const LOSSES: readonly History[] = [
   ['0 1 lost 2 5', 0, '1 2 5'],
   ['0 1 lost5 5 2 3 4', 0, '1 2 3 4 5'],
   ['0 1 lost se0', 1, '!0 se0'],
+  ['0 1 lost5', 0, '1 !'],
+  ['0 1 lost5 2 5', 1, '2 !5 5'],
+  ['0 1 5 6 lost5', 0, '1 !5 5 6'],
+  ['0 1 lost5 5 lost5', 0, '1 !5 5'],
+  ['lost5 s5', 1, '!5 s5'],
+  ['0 1 other 4 se0', 0, '1 4 se0'],
 ];
 
 function toEvent(trial: LogTrial, session: string, word: string): WireEvent[] {
@@ -94,7 +99,8 @@ function play(histories: readonly History[]): LogCheck['run'] {
       const session = `${trial.session}-${index}`;
       for (const word of stored.split(' ')) {
         const seq = Number(word.slice('lost'.length));
-        if (!word.startsWith('lost')) await log.append(toEvent(trial, session, word));
+        if (word === 'other') await log.missed({ session: trial.session, epoch: 0, seq: 9 });
+        else if (!word.startsWith('lost')) await log.append(toEvent(trial, session, word));
         else await log.missed(seq === 0 ? undefined : { session, epoch: 0, seq });
       }
       const got = await readWords(log, session, after);

@@ -55,14 +55,12 @@ export function isForeignEmitter(type: string): boolean {
 }
 
 /**
- * The types that open a run or a question. Our emitter resends those that are still open to a new
- * log in memory, but nothing in between. So at the head of a session, they don't show that what
- * came after them was kept.
+ * Whether Events of this type open a run or a question. Our emitter resends those that are still
+ * open to a new log in memory, but nothing in between. So at the head of a session, they don't show
+ * that what came after them was kept.
  */
-export const RESENT_TYPES: readonly string[] = ['run.started', 'attention.requested'];
-
 export function mayBeResent(type: string | undefined): boolean {
-  return type !== undefined && RESENT_TYPES.includes(type);
+  return type === 'run.started' || type === 'attention.requested';
 }
 
 /**

@@ -1,7 +1,7 @@
 // Lists sessions' positions, and reads their Events, for a replay in position order.
 import { comparePositions, type SeqPosition } from '@aepkit/envelope';
-import { compareStored, RESENT_TYPES, type StoredPosition } from '@aepkit/envelope/internal';
-import type { Replayed } from '@aepkit/hub';
+import { compareStored, type StoredPosition } from '@aepkit/envelope/internal';
+import type { Loss, Replayed } from '@aepkit/hub';
 import { evictedError } from '@aepkit/hub/durable';
 import {
   ANCHORED,
@@ -36,7 +36,6 @@ const MAX_SCANNED = 5000;
  * - $4: the prefixes of the wanted types, or NULL
  * - $5: the most places to take from each source and kind
  * - $6: whether it's a resume, which needs the unwanted places too
- * - $7: the types that may be resent
  */
 const selectSources = (order: 'ASC' | 'DESC'): string => `
   SELECT
@@ -51,7 +50,6 @@ const selectSources = (order: 'ASC' | 'DESC'): string => `
         AND kind = ${SEQUENCED}
         AND (epoch, seq) <= (low[1], low[2])
         AND pos BETWEEN $2 AND $3
-        AND type <> ALL ($7)
       ORDER BY epoch DESC, seq DESC, pos DESC
       LIMIT 1
     ) END AS previous,
@@ -91,7 +89,7 @@ const EVENTS = limitBytes(`
   ORDER BY n`);
 
 const LOSSES = `
-  SELECT pos FROM aepkit.commits WHERE loss IS NOT NULL ORDER BY pos DESC LIMIT ${MAX_LOSSES}`;
+  SELECT pos, loss FROM aepkit.commits WHERE loss IS NOT NULL ORDER BY pos DESC LIMIT ${MAX_LOSSES}`;
 
 /** A session's name, and the consumer's position in it. */
 export type ResumePoint = readonly [session: string, after?: SeqPosition | undefined];
@@ -152,7 +150,7 @@ export async function* replaySessions(
     const sql = selectSources(direction > 0 ? 'ASC' : 'DESC');
     for (const { first, last } of direction > 0 ? slices : slices.reverse()) {
       const values = [JSON.stringify(searches.map(toRecord)), first, last, types, limit, isResume];
-      for (const source of await query<Source>(sql, ...values, RESENT_TYPES)) {
+      for (const source of await query<Source>(sql, ...values)) {
         const asked = searches[source.n];
         if (asked !== undefined) addSource(asked, source);
       }
@@ -212,11 +210,11 @@ export async function* replaySessions(
     }
   }
 
-  const rows = isResume ? await query<{ pos: number }>(LOSSES) : [];
-  const losses = new Losses(rows.map(({ pos }) => pos).reverse());
-  const findLoss = (offset: number) => losses.find(offset);
+  const losses = new Losses();
+  const rows = isResume ? await query<{ pos: number; loss: string }>(LOSSES) : [];
+  for (const { pos, loss } of rows.reverse()) losses.add(pos, JSON.parse(loss) as Loss);
   const read = (places: readonly Place[]) => readEvents(query, places, pageSizes);
-  yield* replayListings({ depth, upTo, readPlaces: pageSizes.events, findLoss, read }, listAll());
+  yield* replayListings({ depth, upTo, readPlaces: pageSizes.events, losses, read }, listAll());
 }
 
 function createSearch([name, after]: ResumePoint): Search {

@@ -10,7 +10,7 @@ export interface LogOptions {
   readonly url: string;
   /** The content of `store-password-file`. */
   readonly password: string | undefined;
-  /** How many Events per session a replay by position reaches back: `buffer`. */
+  /** How many positions per session a replay by position reaches back: `buffer`. */
   readonly buffer: number;
   /** Maximum memory for buffered Events: `buffer-bytes`. */
   readonly bufferBytes: number;

@@ -57,10 +57,10 @@ export interface ReplayHint {
  * Send a gap marker before the session's next live Event, using that Event's position.
  *
  * If Events only may be missing, `after` also holds the position that the consumer has reached.
- * That's so after a loss, or if the buffer has nothing of the session but starts of runs and
- * questions, which may be resends. In that case, send no marker if the next live Event starts the
- * session, directly follows `after`, or is no later than it. If that Event may be a resend too,
- * check the next one as well.
+ * That's so after a loss of unknown Events, or if the buffer has nothing of the session but starts
+ * of runs and questions, which may be resends. In that case, send no marker if the next live Event
+ * starts the session, directly follows `after`, or is no later than it. If that Event may be a
+ * resend too, check the next one as well.
  */
 export type Replayed =
   | { readonly type: 'event'; readonly wire: WireEvent; readonly offset?: number }

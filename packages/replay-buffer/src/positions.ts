@@ -32,12 +32,6 @@ export function nextToCheck(event: AepEvent, after: SeqPosition): SeqPosition | 
   return isBelow(after, position) ? position : after;
 }
 
-/** Returns the highest position before another one, or `undefined` if there is none. */
-export function previousPosition({ epoch, seq }: SeqPosition): SeqPosition | undefined {
-  if (seq > 0) return { epoch, seq: seq - 1 };
-  return epoch > 0 ? { epoch: epoch - 1, seq: Number.MAX_SAFE_INTEGER } : undefined;
-}
-
 /** Whether both positions exist, and the first is lower. */
 export function isBelow(
   position: SeqPosition | undefined,

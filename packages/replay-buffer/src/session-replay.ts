@@ -5,6 +5,7 @@ import { comparePositions, type ExhaustedItem, type SeqPosition } from '@aepkit/
 import { mayBeResent, type StoredPosition } from '@aepkit/envelope/internal';
 
 import type { Replayed } from './contracts.js';
+import type { Losses } from './losses.js';
 import { isBelow, isJump, isSessionStart } from './positions.js';
 
 /** Sorts before every Event. */
@@ -16,8 +17,7 @@ export interface ReplayScope {
   readonly depth: number;
   /** The last offset of the replay. */
   readonly upTo: number;
-  /** Returns the first offset after this one at which Events may never have been stored. */
-  readonly findLoss: (offset: number) => number | undefined;
+  readonly losses: Pick<Losses, 'findNamed' | 'hasUnknown'>;
 }
 
 /** Anything that tells a session's sources apart. Undefined if it's unknown. */
@@ -28,13 +28,15 @@ export interface SessionStart {
   readonly session: string;
   /** Without it, everything is due, and there are no gap markers. */
   readonly after?: SeqPosition | undefined;
-  /**
-   * The highest stored Event at or below `after`. Types that `mayBeResent` don't count, since an
-   * emitter also sends those to a log that has lost the rest.
-   */
+  /** The highest stored Event at or below `after`. */
   readonly previous?: { readonly offset: number; readonly source: SourceKey } | undefined;
   /** The highest position that the log remembers deleting. */
   readonly evicted?: SeqPosition | undefined;
+  /**
+   * Whether emitters resend their open runs and questions to this log, as they do to one in memory.
+   * Those don't show that it has what came after them, so leave them out of `previous`.
+   */
+  readonly getsResends?: boolean;
 }
 
 /**
@@ -51,24 +53,31 @@ export class SessionReplay {
   floor: SeqPosition;
   readonly #scope: ReplayScope;
   readonly #after: SeqPosition | undefined;
+  readonly #getsResends: boolean;
+  readonly #namedLosses: readonly StoredPosition[];
   #counted = 0;
   #lowestCounted: SeqPosition | undefined;
   #reached: SeqPosition;
   #reachedOffset: number;
-  #reachedSource: SourceKey;
+  /** Those of the previous Event and of all since. */
+  readonly #sources: SourceKey[];
   /** Whether Events are missing after `#reached`. */
   #hasGap: boolean;
   /** Whether the log may have missed the session's start. */
   #isInDoubt: boolean;
 
-  constructor({ session, after, previous, evicted }: SessionStart, scope: ReplayScope) {
+  constructor(start: SessionStart, scope: ReplayScope) {
+    const { session, after, previous, evicted, getsResends = false } = start;
     this.session = session;
     this.floor = after ?? MIN_POSITION;
     this.#scope = scope;
     this.#after = after;
     this.#reached = this.floor;
     this.#reachedOffset = previous?.offset ?? 0;
-    this.#reachedSource = previous?.source;
+    this.#sources = previous?.source === undefined ? [] : [previous.source];
+    this.#getsResends = getsResends;
+    const losses = after === undefined ? [] : scope.losses.findNamed(session);
+    this.#namedLosses = losses.filter(({ offset }) => offset <= scope.upTo);
     this.#hasGap = isBelow(after, evicted);
     this.#isInDoubt = after !== undefined && previous === undefined && evicted === undefined;
   }
@@ -122,10 +131,10 @@ export class SessionReplay {
     const hasGap =
       this.#hasGap || (isJump(this.#reached, event) && this.#isGapBefore(event, source, type));
     this.#hasGap = false;
-    this.#isInDoubt &&= mayBeResent(type);
+    this.#isInDoubt &&= this.#getsResends && mayBeResent(type);
     this.#reached = event;
     this.#reachedOffset = event.offset;
-    this.#reachedSource = source;
+    if (!this.#sources.includes(source)) this.#sources.push(source);
     return hasGap ? this.#marker(event) : undefined;
   }
 
@@ -138,30 +147,31 @@ export class SessionReplay {
   end(findNext?: () => SeqPosition | undefined): Replayed[] {
     const { session } = this;
     const end = { type: 'session-end', session } as const;
-    if (this.#hasGap) {
+    if (this.#hasGap || this.#namedLosses.some((loss) => isJump(this.#reached, loss))) {
       const next = findNext?.();
       return next === undefined ? [{ ...end, gap: true }] : [this.#marker(next), end];
     }
     if (this.#after === undefined) return [end];
     // Only the session's next Event can show whether there's a gap.
-    const isOpen = this.#isInDoubt || this.#hasLoss(this.#reachedOffset, this.#scope.upTo);
+    const isOpen = this.#isInDoubt || this.#hasUnknownLoss(this.#reachedOffset, this.#scope.upTo);
     const { epoch, seq } = this.#reached;
     return [isOpen ? { ...end, gap: true, after: { epoch, seq } } : end];
   }
 
   #isGapBefore(event: StoredPosition, source: SourceKey, type: string | undefined): boolean {
-    const isMidway = event.seq > 0 && source !== (this.#reachedSource ?? source);
+    const isLost = (loss: StoredPosition): boolean =>
+      isJump(this.#reached, loss) && (!isBelow(event, loss) || event.offset > loss.offset);
+    if (this.#namedLosses.some(isLost)) return true;
+    const isMidway = event.seq > 0 && this.#sources.length > 0 && !this.#sources.includes(source);
     if ((this.#isInDoubt || isMidway) && !isSessionStart(type, event)) return true;
     if (this.#isInDoubt && this.#reachedOffset === 0) return false;
     // A late Event doesn't tell when the hole above it began.
-    return this.#hasLoss(
-      this.#reachedOffset < event.offset ? this.#reachedOffset : 0,
-      event.offset - 1,
-    );
+    const since = this.#reachedOffset < event.offset ? this.#reachedOffset : 0;
+    return this.#hasUnknownLoss(since, event.offset - 1);
   }
 
-  #hasLoss(after: number, upTo: number): boolean {
-    return after < upTo && (this.#scope.findLoss(after) ?? Infinity) <= upTo;
+  #hasUnknownLoss(after: number, upTo: number): boolean {
+    return after < upTo && this.#scope.losses.hasUnknown(after, upTo);
   }
 
   #marker({ epoch, seq }: SeqPosition): ExhaustedItem {

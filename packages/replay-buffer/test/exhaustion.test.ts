@@ -220,7 +220,7 @@ describe('Events that are missing where this buffer is filled from', () => {
     const buffer = new ReplayBuffer();
     fill(buffer, range(0, 5));
     buffer.missed({ session: 's', epoch: 0, seq: 9 });
-    expect(words(buffer, at(4))).toBe('0:5 .s~');
+    expect(words(buffer, at(4))).toBe('0:5 .s?');
     fill(buffer, [9, 10]);
     expect(words(buffer, at(3))).toBe('0:4 0:5 !s 0:9 0:9 0:10 .s');
     expect(words(buffer, at(5))).toBe('!s 0:9 0:9 0:10 .s');
@@ -233,9 +233,9 @@ describe('Events that are missing where this buffer is filled from', () => {
     const buffer = new ReplayBuffer();
     fill(buffer, [0, 1, 2, 5]);
     buffer.missed({ session: 's', epoch: 0, seq: 2 });
-    expect(words(buffer, at(0))).toBe('0:1 0:2 0:5 .s~');
+    expect(words(buffer, at(0))).toBe('0:1 0:2 0:5 .s');
     buffer.missed({ session: 's', epoch: 0, seq: 5 });
-    expect(words(buffer, at(2))).toBe('!s 0:5 0:5 .s~');
+    expect(words(buffer, at(2))).toBe('!s 0:5 0:5 .s');
   });
 
   it('missed() works for a session without stored Events, whatever its source', () => {

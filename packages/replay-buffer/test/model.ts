@@ -188,18 +188,11 @@ export class Model {
     return this.#close(one, 'late');
   }
 
+  readonly named: (Position & { readonly order: number })[] = [];
+
   missed({ session, epoch, seq }: Position): void {
     this.losses.push(++this.order);
-    if (epoch === 0 && seq === 0) return;
-    const place =
-      seq > 0 ? { epoch, seq: seq - 1 } : { epoch: epoch - 1, seq: Number.MAX_SAFE_INTEGER };
-    const own = this.#numbered(session);
-    const isReportedLate =
-      own.some((one) => less(place, one)) && !own.some((one) => cmp(one, place) === 0);
-    const known = this.gone.find((each) => each.session === session && each.source === '');
-    if ((own.length === 0 || isReportedLate) && (known === undefined || less(known.place, place))) {
-      this.#remember(session, '', place);
-    }
+    this.named.push({ session, epoch, seq, order: this.order });
   }
 
   /** Names of the stored sessions, oldest write first. */
@@ -238,17 +231,18 @@ export class Model {
     let previous = numbered.findLast((one) => !less(after, one));
     let reached: Pair = after;
     const isUnknown = () => previous === undefined && evicted.length === 0;
-    const hasLoss = (from: number, to: number) => this.losses.some((at) => at > from && at <= to);
+    const named = this.named.filter((loss) => loss.session === session && loss.order <= upTo);
+    const isAhead = (loss: Pair) => less({ ...reached, seq: reached.seq + 1 }, loss);
+    const sources = new Set(previous && [previous.wire.event.source]);
     const isGapBefore = (one: Held): boolean => {
-      if (one.epoch === reached.epoch && one.seq <= reached.seq + 1) return false;
-      const { type, source } = one.wire.event;
-      const isStart = type === 'session.started' || (one.epoch === 0 && one.seq === 0);
-      if (isUnknown()) return !isStart;
-      if (!isStart && one.seq > 0 && (previous?.wire.event.source ?? source) !== source) {
+      if (!isAhead(one)) return false;
+      if (named.some((loss) => isAhead(loss) && (!less(one, loss) || one.order > loss.order))) {
         return true;
       }
-      const { order = 0 } = previous ?? {};
-      return hasLoss(order < one.order ? order : 0, one.order);
+      const { type, source } = one.wire.event;
+      if (type === 'session.started') return false;
+      if (isUnknown()) return one.epoch + one.seq > 0;
+      return one.seq > 0 && sources.size > 0 && !sources.has(source);
     };
     const toMarker = ({ epoch, seq }: Pair) => `!${session} ${epoch}:${seq}`;
     const events = sorted.filter(isDue).map((one) => {
@@ -256,12 +250,14 @@ export class Model {
       const marker = hasGap || isGapBefore(one) ? [toMarker(one)] : [];
       hasGap = false;
       previous = reached = one;
+      sources.add(one.wire.event.source);
       return toStep(one, marker);
     });
     const end = (): string[] => {
-      const isOpen = isUnknown() || hasLoss(previous?.order ?? 0, upTo);
-      if (!hasGap) return [`.${session}${isOpen ? '~' : ''}`];
-      const next = this.#numbered(session).filter(isDue).sort(cmp)[0];
+      if (!hasGap && !named.some(isAhead)) return [`.${session}${isUnknown() ? '~' : ''}`];
+      const next = this.#numbered(session)
+        .filter((one) => isDue(one) && one.order > upTo)
+        .sort(cmp)[0];
       return next === undefined ? [`.${session}?`] : [toMarker(next), `.${session}`];
     };
     return { events, end };

@@ -1,5 +1,6 @@
 import {
   type EventItem,
+  comparePositions,
   type ExhaustedItem,
   type InvalidItem,
   type Position,
@@ -105,12 +106,18 @@ export function eventItem(wire: WireEvent, verdict: Exclude<Verdict, 'duplicate'
   return verdict === 'redelivered' ? { ...item, redelivered: true } : item;
 }
 
-/** Expands a gap marker (AEP-0003 §5) into two items. `asked` holds the requested positions. */
+/**
+ * Expands a gap marker (AEP-0003 §5) into two items.
+ *
+ * @param last the last Event's position, since a marker can stand between a session's Events
+ */
 export function exhaustedItems(
   { session, epoch, seq }: Position,
   requested: readonly Position[],
+  last?: Position,
 ): [marker: ExhaustedItem, gap: GapItem] {
-  const from = requested.find((position) => position.session === session);
+  const isLastBefore = last?.session === session && comparePositions(last, { epoch, seq }) < 0;
+  const from = isLastBefore ? last : requested.find((position) => position.session === session);
   const after = from === undefined ? {} : { after: { epoch: from.epoch, seq: from.seq } };
   return [
     { type: 'exhausted', session, epoch, seq },

@@ -20,6 +20,8 @@ interface Span {
   checked: number;
   /** How many markers the last of those has caused. */
   markers: number;
+  /** Whether it's known to have lost nothing to the last of those. */
+  isIntact: boolean;
 }
 
 /** The Events of a batch that a catch-up reads from the log. */
@@ -32,7 +34,7 @@ interface Summary {
 }
 
 const SESSION_START: SeqPosition = { epoch: 0, seq: 0 };
-const UNCHECKED = { late: 0, checked: 0, markers: 0 };
+const UNCHECKED = { late: 0, checked: 0, markers: 0, isIntact: false };
 
 /** Consumers that are behind share their batches, and so this work. */
 const summaries = new WeakMap<SharedBatch, Summary>();
@@ -117,9 +119,12 @@ export class Backlog {
 
     const { session, epoch, seq } = position;
     span.first = { epoch, seq: seq + 1 };
-    if (order === 0 || this.#evictions === 0) return undefined;
-    if (span.checked < this.#evictions) span.markers = 0;
+    if (this.#evictions === 0) return undefined;
+    if (span.checked < this.#evictions) Object.assign(span, { markers: 0, isIntact: false });
     span.checked = this.#evictions;
+    // Evictions take the oldest first, so a session that goes on in order has lost nothing.
+    span.isIntact ||= order === 0 && span.late === 0 && span.markers === 0;
+    if (order === 0 || span.isIntact) return undefined;
     // With a filter, positions jump all the time, so each eviction explains only one jump. An Event
     // that came out of order can land inside the hole, and so explains another.
     if (span.markers > span.late) return undefined;

@@ -21,7 +21,9 @@ export class VisibleMarkers {
     // A log may ignore the hint, and its markers would reveal other users' sessions.
     if (isOutsidePrefixes(this.#principal, step.session)) return undefined;
     if (step.type === 'session-end') {
-      return this.#waiting.delete(step.session) ? { ...step, gap: true } : step;
+      return this.#waiting.delete(step.session)
+        ? { type: 'session-end', session: step.session, gap: true }
+        : step;
     }
     if (this.#principal.only?.agent === undefined) return step;
     this.#waiting.set(step.session, step);

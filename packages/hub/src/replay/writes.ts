@@ -84,7 +84,7 @@ export class ReplayWrites {
         } else if (step.type === 'repeat') {
           this.#turnChars += step.length;
         } else if (step.type !== 'session-end' || step.gap === true) {
-          // A gap marker goes between the previous session's Events and its own (AEP-0003 §5).
+          // A gap marker mustn't overtake the Events before it (AEP-0003 §5).
           yield this.#take(step);
         }
       }

@@ -191,3 +191,11 @@ it('a marker also reaches a subscription that does not want the Event after the 
   await readAll(sink);
   expect(sink.seen).toContainEqual(expect.objectContaining({ type: 'exhausted', sub: 'runs' }));
 });
+
+it("another session's eviction marks no jump in one that has gone on in order", async () => {
+  const { subscribe, publish } = replayingHub({ perSession: 3 }, TINY_QUEUE);
+  const { sink } = await subscribe({}, 1);
+  await publish(...events('a0 c0 b0 b1 b2 b3 a1 a5'));
+  await readAll(sink);
+  expect(sink.story.join(' ')).toBe('a0 c0 (b from 1) b1 b2 b3 a1 a5');
+});

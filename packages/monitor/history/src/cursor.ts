@@ -2,8 +2,8 @@
 // which tells whether a restore has reused the offset, and about where the two histories parted.
 import { hash, randomInt } from 'node:crypto';
 
-import type { LogOffset, ResolvedCursor } from '@aepkit/hub';
-import { findLast, splitCursor } from '@aepkit/hub/internal';
+import type { Exhausted, LogOffset, Loss, ResolvedCursor } from '@aepkit/hub';
+import { findLast, Losses, MAX_LOSSES, type ReplayScope, splitCursor } from '@aepkit/hub/internal';
 
 import type { Database } from './database.js';
 import { setCheckpoint } from './marks.js';
@@ -11,7 +11,7 @@ import type { Reader } from './reader.js';
 
 const TAG = /^(\d{1,15})\.(\d{1,15})\.[\da-f]{16}$/;
 
-/** Each loss is a checkpoint with its time. The names sort by offset. */
+/** Each loss is a checkpoint with its time, and a bookmark if it names a session. */
 const lossName = (offset: LogOffset): string => `loss ${String(offset).padStart(15, '0')}`;
 const LOSSES = `SELECT CAST(substr(name, 6) AS INTEGER) AS offset, value AS time, '' AS key FROM checkpoints WHERE name GLOB 'loss *'`;
 
@@ -28,13 +28,35 @@ export function ensureId(db: Database): void {
   if (readId(db) === 0) setCheckpoint(db, 'id', randomInt(1, 2 ** 48));
 }
 
-export function addLoss(db: Database, offset: LogOffset): void {
+export function addLoss(db: Database, offset: LogOffset, earliest?: Exhausted): void {
+  if (earliest !== undefined) {
+    const text = JSON.stringify({ ...earliest, session: toLossKey(earliest.session) });
+    db.run("INSERT OR REPLACE INTO bookmarks VALUES ('aepkit.' || ?, ?)", lossName(offset), text);
+  }
   setCheckpoint(db, lossName(offset), Date.now());
   db.run('UPDATE state SET lastOffset = ?, deletedEvents = deletedEvents + 1', offset);
 }
 
 export function findLoss(db: Database, after: LogOffset): LogOffset | undefined {
   return db.get<Entry>(`${LOSSES} AND name > ? ORDER BY name LIMIT 1`, lossName(after))?.offset;
+}
+
+/** Reads the latest losses, for a replay by position. */
+export function readLosses(db: Database): ReplayScope['losses'] {
+  const sql = `SELECT offset, (SELECT text FROM bookmarks WHERE name = printf('aepkit.loss %015d', offset)) AS text
+    FROM (${LOSSES} ORDER BY name DESC LIMIT ${MAX_LOSSES}) ORDER BY offset`;
+  const rows = db.all<{ offset: LogOffset; text: string | null }>(sql);
+  const losses = new Losses();
+  for (const { offset, text } of rows) losses.add(offset, JSON.parse(text ?? '"unknown"') as Loss);
+  return {
+    findNamed: (session) => (rows.length === 0 ? [] : losses.findNamed(toLossKey(session))),
+    hasUnknown: (after, upTo) => losses.hasUnknown(after, upTo),
+  };
+}
+
+/** A session's name mustn't remain in the file once it's deleted. */
+function toLossKey(session: string): string {
+  return hash('sha256', session);
 }
 
 export function toCursor(db: Database, offset: LogOffset): string {

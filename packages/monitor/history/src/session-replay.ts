@@ -1,6 +1,6 @@
 // Looks up one session's Events in position order. The rules are those of `SessionReplay`.
 import { comparePositions, type SeqPosition } from '@aepkit/envelope';
-import { compareStored, RESENT_TYPES, type StoredPosition } from '@aepkit/envelope/internal';
+import { compareStored, type StoredPosition } from '@aepkit/envelope/internal';
 import type { Replayed } from '@aepkit/hub';
 import { evictedError } from '@aepkit/hub/durable';
 import {
@@ -8,13 +8,13 @@ import {
   MAX_POSITION,
   MIN_POSITION,
   type ReplayBounds,
+  type ReplayScope,
   SEQUENCED,
   SessionReplay,
   type SessionStart,
   storedEvent,
 } from '@aepkit/hub/internal';
 
-import { findLoss } from './cursor.js';
 import type { Database } from './database.js';
 import type { PageSizes } from './page-sizes.js';
 import { deletedPosition } from './positions.js';
@@ -33,8 +33,8 @@ interface Source {
 const SOURCES = `SELECT session AS id, uri AS source, events FROM sessions JOIN sources USING (source)
   WHERE name = ? AND sessions.source <> ${NO_SOURCE} AND first_offset <= ? ORDER BY session`;
 const DESCENDING = 'ORDER BY epoch DESC, seq DESC, offset DESC';
-const PREVIOUS = `SELECT epoch, seq, offset FROM events INDEXED BY events_by_position WHERE session = ? AND kind = ${SEQUENCED}
-  AND (epoch, seq) <= (?, ?) AND offset <= ? AND type NOT IN ('${RESENT_TYPES.join("', '")}') ${DESCENDING} LIMIT 1`;
+const PREVIOUS = `SELECT epoch, seq, offset FROM events WHERE session = ? AND kind = ${SEQUENCED}
+  AND (epoch, seq) <= (?, ?) AND offset <= ? ${DESCENDING} LIMIT 1`;
 const POSITIONS_BELOW = `SELECT offset, NULL, '', epoch, seq FROM events
   WHERE session = ? AND kind = ${SEQUENCED} AND (epoch, seq, offset) < (?, ?, ?) AND (epoch, seq) > (?, ?) AND offset <= ? ${DESCENDING}`;
 /** A replay needs no sender, and reading it would cost time. */
@@ -45,13 +45,12 @@ export function* replaySession(
   db: Database,
   session: string,
   after: SeqPosition | undefined,
-  bounds: PagedBounds,
+  bounds: PagedBounds & Pick<ReplayScope, 'losses'>,
 ): Read<Replayed> {
-  const { buffer: depth, upTo, typePrefixes } = bounds;
+  const { buffer: depth, upTo, typePrefixes, losses } = bounds;
   const sources = db.all<Source>(SOURCES, session, upTo);
   const known = after && findKnown(db, session, after, sources, upTo);
-  const scope = { depth, upTo, findLoss: (offset: number) => findLoss(db, offset) };
-  const replay = new SessionReplay({ session, after, ...known }, scope);
+  const replay = new SessionReplay({ session, after, ...known }, { depth, upTo, losses });
   if (replay.mayReachDepth(sources.reduce((sum, { events }) => sum + events, 0))) {
     yield* applyDepth(db, replay, sources, bounds);
   }

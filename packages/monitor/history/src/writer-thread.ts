@@ -3,6 +3,7 @@
 import { setImmediate, setTimeout as sleep } from 'node:timers/promises';
 import { workerData } from 'node:worker_threads';
 
+import type { Position } from '@aepkit/envelope';
 import { serial, Wakeup } from '@aepkit/utils';
 import { sendNotice, serveTasks } from '@aepkit/utils/threads';
 
@@ -49,7 +50,7 @@ export interface WriterTasks {
   offset(): number;
   commit(group: Group): Outcome;
   /** Returns the offset that the loss has taken. */
-  addLoss(): number;
+  addLoss(earliest?: Position): number;
   addContent(copies: readonly string[]): number;
   caughtUp(goal: DeriveGoal): Promise<void>;
   delete(sessions: readonly number[]): Promise<Deleted>;
@@ -203,7 +204,7 @@ function openTasks(): WriterTasks {
   return {
     offset: () => writer.offset,
     commit: (group) => store(() => writer.commit(group)),
-    addLoss: () => store(() => writer.addLoss()),
+    addLoss: (earliest) => store(() => writer.addLoss(earliest)),
     addContent: (copies) => store(() => db.transaction('write', () => addContent(db, copies))),
     async caughtUp({ part, upTo }) {
       const step = (target: DeriveGoal['part']) =>

@@ -2,7 +2,7 @@
 // isn't stored. `unbuffered` Events (those without a session) are stored, but never replayed.
 import { UNKNOWN } from '@aepkit/access/internal/principal';
 import { comparePositions, type SeqPosition } from '@aepkit/envelope';
-import type { Admission, LogOffset } from '@aepkit/hub';
+import type { Admission, Exhausted, LogOffset } from '@aepkit/hub';
 import { ANCHORED, MIN_POSITION, SEQUENCED, UNANCHORED } from '@aepkit/hub/internal';
 import { MAX_CLOCK_SKEW_MS, vendorName } from '@aepkit/model/activity';
 import { ignoreErrors } from '@aepkit/utils';
@@ -137,11 +137,11 @@ export class Writer {
   }
 
   /** Records a loss, and returns its offset. */
-  addLoss(): LogOffset {
+  addLoss(earliest?: Exhausted): LogOffset {
     const before = this.offset;
     const after = before + 1;
     this.#db.transaction('write', () => {
-      addLoss(this.#db, after);
+      addLoss(this.#db, after, earliest);
       deriveCommit(this.#db, [], { before, after });
     });
     this.offset = after;
