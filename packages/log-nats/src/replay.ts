@@ -1,6 +1,6 @@
 // The stream holds everything, in log order. The buffer has the latest Events, sorted by position.
-import { comparePositions, type Position, positionOf, type SeqPosition } from '@aepkit/envelope';
-import { lowestPositions } from '@aepkit/envelope/internal';
+import { comparePositions, type Position, type SeqPosition } from '@aepkit/envelope';
+import { headOf, lowestPositions } from '@aepkit/envelope/internal';
 import type { LogOffset, Replayed, ReplayFrom, ReplayHint } from '@aepkit/hub';
 import { evictedError, wantsSession } from '@aepkit/hub/durable';
 import { withLogErrors } from '@aepkit/hub/internal';
@@ -54,8 +54,12 @@ function* markMissingEnds(
   const reached = lowestPositions(positions);
   for (const chunk of chunks) {
     yield chunk.flatMap((step): Replayed | Replayed[] => {
-      const position = step.type === 'event' ? positionOf(step.wire.event) : undefined;
-      if (position !== undefined) reached.set(position.session, position);
+      if (step.type === 'event') {
+        const { session, epoch, seq } = headOf(step.wire);
+        if (session !== undefined && seq !== undefined) {
+          reached.set(session, { session, epoch, seq });
+        }
+      }
       if (step.type !== 'session-end') return step;
       const { session } = step;
       const peak = findPeak(session);
