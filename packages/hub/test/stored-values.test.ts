@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 
-import { ANCHORED, SEQUENCED, UNANCHORED } from '../src/durable/replay-rules.js';
+import { ANCHORED, SEQUENCED, UNANCHORED } from '../src/durable/rows.js';
 import { cursorMark } from '../src/user-cursor.js';
 import { EVERYTHING } from './support.js';
 

@@ -183,6 +183,7 @@ export class Part {
     // A restore can make the previous file overlap this one, whose offsets then have to shift.
     const firstOffset = summary?.blocks[0]?.[1];
     if (file === undefined || firstOffset === undefined || firstOffset < this.end) return undefined;
+    if (summary?.losses.length !== (summary?.named ?? []).length) return undefined;
     this.#entries = file;
     return summary;
   }

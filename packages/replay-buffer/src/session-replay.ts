@@ -147,10 +147,11 @@ export class SessionReplay {
   end(findNext?: () => SeqPosition | undefined): Replayed[] {
     const { session } = this;
     const end = { type: 'session-end', session } as const;
-    if (this.#hasGap || this.#namedLosses.some((loss) => isJump(this.#reached, loss))) {
-      const next = findNext?.();
-      return next === undefined ? [{ ...end, gap: true }] : [this.#marker(next), end];
-    }
+    // A marker needs a position. A loss has one, even if no Event has followed it yet.
+    const losses = this.#namedLosses.filter((loss) => isJump(this.#reached, loss));
+    const next = this.#hasGap ? findNext?.() : losses.sort(comparePositions).at(-1);
+    if (next !== undefined) return [this.#marker(next), end];
+    if (this.#hasGap) return [{ ...end, gap: true }];
     if (this.#after === undefined) return [end];
     // Only the session's next Event can show whether there's a gap.
     const isOpen = this.#isInDoubt || this.#hasUnknownLoss(this.#reachedOffset, this.#scope.upTo);

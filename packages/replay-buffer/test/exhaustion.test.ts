@@ -220,7 +220,7 @@ describe('Events that are missing where this buffer is filled from', () => {
     const buffer = new ReplayBuffer();
     fill(buffer, range(0, 5));
     buffer.missed({ session: 's', epoch: 0, seq: 9 });
-    expect(words(buffer, at(4))).toBe('0:5 .s?');
+    expect(words(buffer, at(4))).toBe('0:5 !s 0:9 .s');
     fill(buffer, [9, 10]);
     expect(words(buffer, at(3))).toBe('0:4 0:5 !s 0:9 0:9 0:10 .s');
     expect(words(buffer, at(5))).toBe('!s 0:9 0:9 0:10 .s');
@@ -241,7 +241,7 @@ describe('Events that are missing where this buffer is filled from', () => {
   it('missed() works for a session without stored Events, whatever its source', () => {
     const buffer = new ReplayBuffer();
     buffer.missed({ session: 's', epoch: 3, seq: 0 });
-    expect(words(buffer, at(999, 's', 2))).toBe('.s?');
+    expect(words(buffer, at(999, 's', 2))).toBe('!s 3:0 .s');
     fill(buffer, [0], { epoch: 3 });
     expect(words(buffer, at(999, 's', 2))).toBe('!s 3:0 3:0 .s');
   });
@@ -253,10 +253,10 @@ describe('Events that are missing where this buffer is filled from', () => {
     expect(words(buffer, at(0))).toBe('0:1 0:2 .s');
   });
 
-  it('missed() never lowers the evicted position', () => {
+  it('missed() at a lower position leaves a higher one in force', () => {
     const buffer = new ReplayBuffer();
     buffer.missed({ session: 's', epoch: 0, seq: 9 });
     buffer.missed({ session: 's', epoch: 0, seq: 4 });
-    expect(words(buffer, at(6))).toBe('.s?');
+    expect(words(buffer, at(6))).toBe('!s 0:9 .s');
   });
 });

@@ -254,7 +254,9 @@ export class Model {
       return toStep(one, marker);
     });
     const end = (): string[] => {
-      if (!hasGap && !named.some(isAhead)) return [`.${session}${isUnknown() ? '~' : ''}`];
+      const lost = named.filter(isAhead).sort(cmp).at(-1);
+      if (!hasGap && lost !== undefined) return [toMarker(lost), `.${session}`];
+      if (!hasGap) return [`.${session}${isUnknown() ? '~' : ''}`];
       const next = this.#numbered(session)
         .filter((one) => isDue(one) && one.order > upTo)
         .sort(cmp)[0];

@@ -1,6 +1,6 @@
 import {
-  type EventItem,
   comparePositions,
+  type EventItem,
   type ExhaustedItem,
   type InvalidItem,
   type Position,

@@ -12,7 +12,7 @@ export function storedEvent(json: string, head?: EventHead): WireEvent {
 function parseOrReport(json: string): AepEvent {
   try {
     const event = parseStored(json);
-    if (!isObject(event as unknown)) throw new TypeError('the JSON is not an object');
+    if (!isObject(event)) throw new TypeError('the JSON is not an object');
     return event;
   } catch (error) {
     throw new LogError(

@@ -119,17 +119,21 @@ export class Backlog {
 
     const { session, epoch, seq } = position;
     span.first = { epoch, seq: seq + 1 };
-    if (this.#evictions === 0) return undefined;
+    return this.#followsHole(span, order > 0) ? { session, epoch, seq } : undefined;
+  }
+
+  /** Whether a span's next Event needs a marker. */
+  #followsHole(span: Span, isJump: boolean): boolean {
+    if (this.#evictions === 0) return false;
     if (span.checked < this.#evictions) Object.assign(span, { markers: 0, isIntact: false });
     span.checked = this.#evictions;
     // Evictions take the oldest first, so a session that goes on in order has lost nothing.
-    span.isIntact ||= order === 0 && span.late === 0 && span.markers === 0;
-    if (order === 0 || span.isIntact) return undefined;
+    span.isIntact ||= !isJump && span.late === 0 && span.markers === 0;
     // With a filter, positions jump all the time, so each eviction explains only one jump. An Event
     // that came out of order can land inside the hole, and so explains another.
-    if (span.markers > span.late) return undefined;
+    if (!isJump || span.isIntact || span.markers > span.late) return false;
     span.markers += 1;
-    return { session, epoch, seq };
+    return true;
   }
 
   /** Returns a marker for each session with a loss that no later Event has shown. */
