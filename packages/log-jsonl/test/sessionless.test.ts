@@ -60,7 +60,7 @@ it("heartbeats don't make a restart forget an upstream's loss", async () => {
   const log = await open({ bufferBytes: 800_000 });
   const positions = [{ session: 's1', epoch: 0, seq: 0 }];
   const steps = await Array.fromAsync(log.replay({ type: 'positions', positions }, log.offset()));
-  expect(steps.flat()).toMatchObject([{ type: 'session-end', gap: true }]);
+  expect(steps.flat()).toMatchObject([{ type: 'exhausted', seq: 5 }, { type: 'session-end' }]);
 });
 
 it("a torn batch's Events without a session are no damage, and can be sent again", async () => {

@@ -62,7 +62,11 @@ const selectSources = (order: 'ASC' | 'DESC'): string => `
           AND kind = k
           AND (epoch, seq, pos) > (low[1], low[2], low[3])
           AND (epoch, seq, pos) < (high[1], high[2], high[3])
-          AND (k = ${ANCHORED} OR (epoch, seq) > (expired_epoch, expired_seq)) -- O-48
+          AND (
+            (epoch, seq) > (expired_epoch, expired_seq) -- O-48
+            -- A command outlives its anchor, unless it would come before a gap marker (O-44).
+            OR k = ${ANCHORED} AND (NOT $6 OR (low[1], low[2]) >= (expired_epoch, expired_seq))
+          )
           AND pos BETWEEN $2 AND $3
           AND ($6 OR ${HAS_TYPE})
         ORDER BY epoch ${order}, seq ${order}, pos ${order}

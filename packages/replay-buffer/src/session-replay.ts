@@ -131,7 +131,8 @@ export class SessionReplay {
     const hasGap =
       this.#hasGap || (isJump(this.#reached, event) && this.#isGapBefore(event, source, type));
     this.#hasGap = false;
-    this.#isInDoubt &&= this.#getsResends && mayBeResent(type);
+    // One marker ends the doubt, or a copy that's filtered to questions would get one for each.
+    this.#isInDoubt &&= this.#getsResends && mayBeResent(type) && !hasGap;
     this.#reached = event;
     this.#reachedOffset = event.offset;
     if (!this.#sources.includes(source)) this.#sources.push(source);
