@@ -9,6 +9,7 @@ import { type LogCheck, type LogTrial, sendAs } from './trial.js';
 
 /** A deeper log would take too long to fill. */
 const MAX_DEPTH = 10_000;
+const BATCH_EVENTS = 1000;
 
 /**
  * What's stored, the `seq` to resume after or `all`, and the replay. A number is an Event's `seq`,
@@ -133,7 +134,8 @@ export const POSITION_CHECKS: readonly LogCheck[] = [
       const { session } = trial;
       const depth = Math.min(log.buffer, MAX_DEPTH);
       const seqs = Array.from({ length: depth + 2 }, (_, seq) => String(seq));
-      await log.append(seqs.flatMap((word) => toEvent(trial, session, word)));
+      const events = seqs.flatMap((word) => toEvent(trial, session, word));
+      while (events.length > 0) await log.append(events.splice(0, BATCH_EVENTS));
       const reached = seqs.slice(2).join(' ');
       deepStrictEqual(await readWords(log, session, 1), reached, 'it withholds an Event');
       if (depth < log.buffer) return;

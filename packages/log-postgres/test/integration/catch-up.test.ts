@@ -80,7 +80,7 @@ describe('catching up in PostgreSQL (needs an installed server)', { timeout: 120
   it.each<[string, ReplayFrom, string]>([
     ['a cursor', { ...START, offset: 1 }, 'SELECT pos, json'],
     ['everything that is left', { ...START, skipEvicted: true }, 'SELECT pos, json'],
-    ['all sessions', { type: 'all' }, 'SELECT plan'],
+    ['all sessions', { type: 'all' }, 'AS wanted'],
   ])(
     'a replay of %s notices Events that expire just before it reads them',
     async (_, from, text) => {
