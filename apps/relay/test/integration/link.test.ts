@@ -265,7 +265,9 @@ describe('relay with an upstream', () => {
     const back = await stream(relay.url, {
       from: JSON.stringify([{ session: 's1', epoch: 0, seq: 2 }]),
     });
-    expect(seqs(await back.until((all) => all.length === 6))).toEqual([
+    expect(seqs(await back.until((all) => all.length === 8))).toEqual([
+      3,
+      4,
       ': replay-exhausted s1 0:20',
       20,
       21,
