@@ -7,6 +7,8 @@ import {
   ANCHORED,
   type Direction,
   type Listing,
+  Losses,
+  MAX_LOSSES,
   MAX_POSITION,
   MIN_POSITION,
   type Page,
@@ -16,7 +18,6 @@ import {
   SEQUENCED,
   storedEvent,
 } from '@aepkit/hub/internal';
-import { Losses, MAX_LOSSES } from '@aepkit/replay-buffer/internal';
 
 import type { Query } from './database.js';
 import type { PageSizes } from './page-sizes.js';
