@@ -81,17 +81,18 @@ const selectSources = (order: 'ASC' | 'DESC'): string => `
 
 /**
  * The Events at the offsets $1, in that order. The planner rules out partitions by the range from
- * $2 to $3, or else by the list, which takes it longer.
+ * $2 to $3. It takes long to do so by the list, which is only for Events that are far apart.
  */
-const EVENTS = limitBytes(`
-  SELECT json
-  FROM unnest($1::bigint[]) WITH ORDINALITY AS wanted (pos, n)
-  LEFT JOIN (
-    SELECT pos, json
-    FROM aepkit.events
-    WHERE pos BETWEEN $2 AND $3 AND ($3::bigint - $2::bigint < ${MAX_SCANNED} OR pos = ANY ($1))
-  ) AS e USING (pos)
-  ORDER BY n`);
+function selectEvents(distance: number): string {
+  const events = 'SELECT pos, json FROM aepkit.events WHERE pos BETWEEN $2 AND $3';
+  const lookUp = `LATERAL (${events} AND pos = wanted.pos OFFSET 0)`;
+  const far = distance < PARTITION_SIZE ? lookUp : `(${events} AND pos = ANY ($1))`;
+  return limitBytes(`
+    SELECT json
+    FROM unnest($1::bigint[]) WITH ORDINALITY AS wanted (pos, n)
+    LEFT JOIN ${distance < MAX_SCANNED ? `(${events})` : far} AS e ON e.pos = wanted.pos
+    ORDER BY n`);
+}
 
 const LOSSES = `
   SELECT pos, loss FROM aepkit.commits WHERE loss IS NOT NULL ORDER BY pos DESC LIMIT ${MAX_LOSSES}`;
@@ -268,11 +269,13 @@ async function* readEvents(query: Query, places: readonly Place[], { events }: P
       .filter(
         (offset) => partitions.add(Math.floor(offset / PARTITION_SIZE)).size <= PARTITIONS_PER_STEP,
       );
+    const first = Math.min(...offsets);
+    const last = Math.max(...offsets);
     const rows = await query<{ json: string | null }>(
-      EVENTS,
+      selectEvents(last - first),
       offsets,
-      Math.min(...offsets),
-      Math.max(...offsets),
+      first,
+      last,
     );
     at += rows.length;
     yield rows.map(({ json }) => {

@@ -12,6 +12,9 @@ import { type ReplayScope, SessionReplay, type SessionStart } from '@aepkit/repl
 import type { Replayed } from '../event-log.js';
 import { MAX_POSITION } from './rows.js';
 
+/** Up to this many places that were counted are kept, which saves listing them again. */
+const MAX_KEPT_PLACES = 50_000;
+
 /** Where an Event belongs in its session. */
 export interface Place extends StoredPosition {
   /** Whether it has no position, and borrows the highest one that had arrived before it. */
@@ -91,10 +94,14 @@ async function applyDepth<P extends Place>(
     return first;
   }
   let page = await list(MAX_POSITION, -1);
+  let kept = page.places;
   while (count(page.places) && !page.isLast) {
     page = await list(page.places.at(-1) ?? MAX_POSITION, -1);
+    if (kept.length < MAX_KEPT_PLACES) kept = kept.concat(page.places);
   }
   const floor = { ...replay.floor, offset: -1 };
+  const hasAllDue = compareStored(kept.at(-1) ?? floor, floor) < 0;
+  if (hasAllDue) return { places: kept.toReversed(), isLast: true };
   return first.places.some((place) => compareStored(place, floor) > 0) ? first : list(floor, 1);
 }
 
