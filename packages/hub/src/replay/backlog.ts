@@ -128,7 +128,8 @@ export class Backlog {
     if (span.checked < this.#evictions) Object.assign(span, { markers: 0, isIntact: false });
     span.checked = this.#evictions;
     // Evictions take the oldest first, so a session that goes on in order has lost nothing.
-    span.isIntact ||= !isJump && span.late === 0 && span.markers === 0;
+    // Without `last`, nobody knows whether this Event came late.
+    span.isIntact ||= !isJump && span.last !== undefined && span.late + span.markers === 0;
     // With a filter, positions jump all the time, so each eviction explains only one jump. An Event
     // that came out of order can land inside the hole, and so explains another.
     if (!isJump || span.isIntact || span.markers > span.late) return false;
