@@ -177,7 +177,7 @@ export async function* replaySessions(
       const range = direction > 0 ? { low: from } : { high: from };
       const next = { ...createSearch([name, after]), ...range, isFirst: false };
       await search([next], span, direction, listedPlaces);
-      if (direction > 0 && isOvertaken(first, next, from)) {
+      if (isOvertaken(first, next, direction > 0 ? from : (after ?? from))) {
         throw evictedError();
       }
       return { places: next.places, isLast: next.places.length < listedPlaces };

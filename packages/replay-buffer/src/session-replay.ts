@@ -151,13 +151,15 @@ export class SessionReplay {
     // A marker needs a position. A loss has one, even if no Event has followed it yet.
     const losses = this.#namedLosses.filter((loss) => isJump(this.#reached, loss));
     const next = this.#hasGap ? findNext?.() : losses.sort(comparePositions).at(-1);
-    if (next !== undefined) return [this.#marker(next), end];
-    if (this.#hasGap) return [{ ...end, gap: true }];
+    const markers = next === undefined ? [] : [this.#marker(next)];
+    if (this.#hasGap) return [...markers, next === undefined ? { ...end, gap: true } : end];
     if (this.#after === undefined) return [end];
-    // Only the session's next Event can show whether there's a gap.
-    const isOpen = this.#isInDoubt || this.#hasUnknownLoss(this.#reachedOffset, this.#scope.upTo);
-    const { epoch, seq } = this.#reached;
-    return [isOpen ? { ...end, gap: true, after: { epoch, seq } } : end];
+    // Only the session's next Event can show whether there's a further gap.
+    const isOpen =
+      (this.#isInDoubt && next === undefined) ||
+      this.#hasUnknownLoss(this.#reachedOffset, this.#scope.upTo);
+    const { epoch, seq } = next === undefined ? this.#reached : { ...next, seq: next.seq - 1 };
+    return [...markers, isOpen ? { ...end, gap: true, after: { epoch, seq } } : end];
   }
 
   #isGapBefore(event: StoredPosition, source: SourceKey, type: string | undefined): boolean {

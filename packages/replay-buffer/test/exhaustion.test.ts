@@ -238,6 +238,14 @@ describe('Events that are missing where this buffer is filled from', () => {
     expect(words(buffer, at(2))).toBe('!s 0:5 0:5 .s');
   });
 
+  it('a named loss at the end hides no later unknown one', () => {
+    const buffer = new ReplayBuffer();
+    fill(buffer, [0, 1]);
+    buffer.missed({ session: 's', epoch: 0, seq: 5 });
+    buffer.markLoss();
+    expect(steps(buffer, at(1))).toMatchObject([{ seq: 5 }, { gap: true, after: { seq: 4 } }]);
+  });
+
   it('missed() works for a session without stored Events, whatever its source', () => {
     const buffer = new ReplayBuffer();
     buffer.missed({ session: 's', epoch: 3, seq: 0 });

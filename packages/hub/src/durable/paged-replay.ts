@@ -39,7 +39,7 @@ export interface Listing<P> extends SessionStart {
   /** No more of them than this have a position of their own. */
   readonly events: number;
   readonly first: Page<P>;
-  /** Lists the places beyond one. Going up, it throws if retention has overtaken that. */
+  /** Lists the places beyond one. It throws if retention has taken any since the first page. */
   readonly list: (from: StoredPosition, direction: Direction) => Promise<Page<P>>;
 }
 
