@@ -30,23 +30,26 @@ export const ANONYMOUS = 'anonymous';
 /** The sender of Events that were stored before the history recorded senders. */
 export const UNKNOWN = 'unknown';
 
-/** Restricts a caller to certain Events. If both lists are set, an Event must match both. */
+/** Restricts a caller to certain Events. An Event must match every list that's set. */
 export interface Restriction {
   /** If set, the only allowed values of `agent`. */
   readonly agent?: readonly string[];
   /** If set, the only allowed values of `session`. */
   readonly session?: readonly string[];
-}
-
-/** A token's {@link Restriction}, plus any limit to its own sessions. */
-export interface CallerRestriction extends Restriction {
-  /** If set, the caller can only read and control these senders' sessions. */
-  readonly sender?: readonly string[];
   /**
    * If set, the caller is limited to sessions under these prefixes: `kim` covers `kim` and `kim/…`.
    * That excludes Events without a session.
    */
   readonly sessionPrefixes?: readonly string[];
+}
+
+/** The lists of a {@link Restriction}. */
+export const RESTRICTIONS: readonly (keyof Restriction)[] = ['agent', 'session', 'sessionPrefixes'];
+
+/** A token's {@link Restriction}, plus any limit to its own sessions. */
+export interface CallerRestriction extends Restriction {
+  /** If set, the caller can only read and control these senders' sessions. */
+  readonly sender?: readonly string[];
 }
 
 /** The caller behind a request. It contains no secrets. */
@@ -111,6 +114,14 @@ export function mayAccess(
 /** Returns whether a caller is limited to some prefixes, and the session is under none of them. */
 export function isOutsidePrefixes({ only }: Principal, session: string | undefined): boolean {
   return only?.sessionPrefixes !== undefined && !hasSessionPrefix(session, only.sessionPrefixes);
+}
+
+/**
+ * Returns whether a caller has a {@link Restriction}, which code can only honor by checking each
+ * Event with {@link mayAccess}. A limit to its own sessions is apart: see {@link mayAccessSender}.
+ */
+export function isRestricted({ only }: Principal): boolean {
+  return RESTRICTIONS.some((list) => only?.[list] !== undefined);
 }
 
 /** Returns whether a caller is an app's user, who came in through its login. */
@@ -199,9 +210,7 @@ export function hasRightsOf(current: Principal | undefined, granted: Principal):
   if (current === granted) return true;
   return (
     [...granted.scopes].every((scope) => current.scopes.has(scope)) &&
-    includesAll(current.only?.agent, granted.only?.agent) &&
-    includesAll(current.only?.session, granted.only?.session) &&
-    includesAll(current.only?.sessionPrefixes, granted.only?.sessionPrefixes) &&
+    RESTRICTIONS.every((list) => includesAll(current.only?.[list], granted.only?.[list])) &&
     includesAll(current.only?.sender, granted.only?.sender)
   );
 }

@@ -13,6 +13,8 @@ import { checkUnique, normalizeEntry, type TokenEntry } from './tokens.js';
  */
 export const NO_TOKENS_LINE = '# no tokens';
 
+const LIMIT = /^(?<limit>agent|session|prefix|expires|rate|person|only(?==own$))=(?<value>.*)$/;
+
 /**
  * Parses a token file into entries that hold hashes instead of tokens. It's up to you to read the
  * file and check that it's private.
@@ -24,9 +26,9 @@ export const NO_TOKENS_LINE = '# no tokens';
  * - `scopes` is a comma-separated list of `emit`, `observe`, `control` and `metrics`, or `all`.
  * - `token` is the token, or `sha256:` and 64 hex digits. `user:UID` and `key:FINGERPRINT` stand
  *   for a caller authenticated by its transport.
- * - Restrictions can follow: `agent=a,b`, `session=a,b` (percent-encoded), `expires=TIME`, `rate=N`
- *   (Events or requests per second), `person=NAME` and `only=own` (only the sessions of this token
- *   and its person).
+ * - Restrictions can follow: `agent=a,b`, `session=a,b`, `prefix=a,b` (all percent-encoded),
+ *   `expires=TIME`, `rate=N` (Events or requests per second), `person=NAME` and `only=own` (only
+ *   the sessions of this token and its person).
  *
  * @throws {@link AccessConfigError} if a line is invalid or a duplicate, or there are too many
  * @example
@@ -67,7 +69,7 @@ function parseLine(content: string, line: number): TokenEntry {
   const invalid = (): AccessConfigError =>
     new AccessConfigError(
       'invalid-line',
-      `line ${line}: expected "name scopes token", then at most one each of agent=, session=, expires=, rate=, person= and only=own`,
+      `line ${line}: expected "name scopes token", then at most one each of agent=, session=, prefix=, expires=, rate=, person= and only=own`,
       line,
     );
 
@@ -81,10 +83,7 @@ function parseLine(content: string, line: number): TokenEntry {
   const seen = new Set<string>();
   for (const word of words) {
     // Ignoring a misspelled restriction would grant more rights than intended.
-    const match = /^(?<limit>agent|session|expires|rate|person|only(?==own$))=(?<value>.*)$/.exec(
-      word,
-    );
-    const { limit, value = '' } = match?.groups ?? {};
+    const { limit, value = '' } = LIMIT.exec(word)?.groups ?? {};
     if (limit === undefined || seen.has(limit)) throw invalid();
     seen.add(limit);
     entry = withLimit(entry, limit, value);
@@ -101,7 +100,8 @@ function withLimit(entry: TokenEntry, limit: string, value: string): TokenEntry 
   if (limit === 'only') return { ...entry, ownSessions: true };
   if (limit === 'rate') return { ...entry, rate: Number(value) };
   const values = value.split(',').map((encoded) => unescape(encoded));
-  return { ...entry, only: { ...entry.only, [limit]: values } };
+  const list = limit === 'prefix' ? 'sessionPrefixes' : limit;
+  return { ...entry, only: { ...entry.only, [list]: values } };
 }
 
 /**
@@ -117,6 +117,7 @@ export function tokenLine(entry: TokenEntry): string {
     only: ownSessions === true ? 'own' : undefined,
     agent: only?.agent?.map(encodeURIComponent).join(','),
     session: only?.session?.map(encodeURIComponent).join(','),
+    prefix: only?.sessionPrefixes?.map(encodeURIComponent).join(','),
     expires: expiresAt === undefined ? undefined : new Date(expiresAt).toISOString(),
     rate,
   };

@@ -1,7 +1,8 @@
 import { type Capture, CAPTURES } from '@aepkit/envelope';
-import { isCapture } from '@aepkit/envelope/internal';
+import { isCapture, normalizePrefix } from '@aepkit/envelope/internal';
 import { defined, isInstance } from '@aepkit/utils';
 
+import { isGrantablePrefix, PREFIX_RULE } from './granted-prefix.js';
 import { type Principal, SCOPES } from './principal.js';
 import { isScopeList } from './tokens.js';
 
@@ -39,13 +40,13 @@ export interface User {
 const MAX_PREFIXES = 1000;
 /** A database can't store a NUL or half a surrogate pair. */
 const NAME = /^[^/\p{Cc}\p{Cs}]{1,256}$/u;
-const PREFIX = /^(?!\/)[^\p{Cc}\p{Cs}]{1,512}(?<!\/)$/u;
-
-const matches = (pattern: RegExp, id: unknown): boolean =>
-  typeof id === 'string' ? pattern.test(id) : Number.isSafeInteger(id);
 
 /** Returns whether a value can be a user's name, unless it's reserved. */
-export const isUserName = (name: unknown): boolean => matches(NAME, name);
+export const isUserName = (name: unknown): boolean =>
+  typeof name === 'string' ? NAME.test(name) : Number.isSafeInteger(name);
+
+const isPrefix = (prefix: unknown): boolean =>
+  typeof prefix === 'string' ? isGrantablePrefix(prefix) : Number.isSafeInteger(prefix);
 
 const MEMBERS: Record<keyof User, readonly [(value: unknown) => boolean, expected: string]> = {
   name: [
@@ -56,10 +57,8 @@ const MEMBERS: Record<keyof User, readonly [(value: unknown) => boolean, expecte
   sessions: [
     (value) =>
       value === 'all' ||
-      (Array.isArray(value) &&
-        value.length <= MAX_PREFIXES &&
-        Array.from(value).every((prefix) => matches(PREFIX, prefix))),
-    `'all', or a list of up to ${MAX_PREFIXES} prefixes that aren't empty, and neither start nor end with a slash`,
+      (Array.isArray(value) && value.length <= MAX_PREFIXES && Array.from(value).every(isPrefix)),
+    `'all', or a list of up to ${MAX_PREFIXES} prefixes, each of ${PREFIX_RULE}`,
   ],
   ceiling: [(value) => value === undefined || isCapture(value), `one of ${CAPTURES.join(', ')}`],
   expires: [
@@ -90,7 +89,10 @@ export function toPrincipal(user: User): Principal {
     scopes: new Set(scopes),
     authenticated: true,
     ceiling,
-    only: sessions === 'all' ? undefined : { sessionPrefixes: sessions.map(String) },
+    only:
+      sessions === 'all'
+        ? undefined
+        : { sessionPrefixes: sessions.map(String).map(normalizePrefix) },
     loginExpiresAt: expires?.getTime() ?? Infinity,
   });
 }
