@@ -35,10 +35,30 @@ export function findSessionIds(db: Database, name: string): number[] {
   return db.column('SELECT session FROM sessions WHERE name = ?', name);
 }
 
+/** `0` is the character after the slash. */
+const IS_UNDER_ROOT = `(name = :root OR (name >= :root || '/' AND name < :root || '0'))`;
+
+/** Returns the names under some prefixes, oldest first, unless there are more than `max`. */
+export function findNamesUnder(
+  db: Database,
+  prefixes: readonly string[],
+  max: number,
+): string[] | undefined {
+  // Names are read as JSON, as Node 22 truncates at U+0000.
+  const sql = `SELECT session, json_quote(name) AS name FROM sessions
+    WHERE ${IS_UNDER_ROOT} LIMIT :limit`;
+  const rows: { session: number; name: string }[] = [];
+  for (const prefix of prefixes) {
+    const bounds = { root: prefixRoot(prefix), limit: max + 1 - rows.length };
+    rows.push(...db.all<(typeof rows)[number]>(sql, bounds));
+    if (rows.length > max) return undefined;
+  }
+  return rows.sort((a, b) => a.session - b.session).map(({ name }) => JSON.parse(name) as string);
+}
+
 export function findPlaceholders(db: Database, prefixes: readonly string[]): number[] {
-  // `0` is the character after the slash.
   const sql = `SELECT session FROM sessions AS own WHERE source = ${NO_SOURCE}
-    AND (name = :root OR (name >= :root || '/' AND name < :root || '0'))
+    AND ${IS_UNDER_ROOT}
     AND NOT EXISTS (SELECT 1 FROM sessions WHERE name = own.name AND source != ${NO_SOURCE})`;
   return prefixes.flatMap((prefix) => db.column(sql, { root: prefixRoot(prefix) }));
 }

@@ -46,16 +46,14 @@ it('no query scans all Events or sessions to find a few', async () => {
     from(position(0), position(0, 0, 'unknown')),
     { type: 'offset', offset: 0 } as const,
   ]) {
-    Array.from(
-      replay(db, start, {
-        buffer: 1,
-        // Far enough for a replay from an offset to look up its Events.
-        upTo: 10_000,
-        wanted: undefined,
-        typePrefixes: ['run.'],
-        pageSizes: PAGE_SIZES,
-      }),
-    );
+    for (const hint of [
+      { typePrefixes: ['run.'] },
+      { typePrefixes: undefined, sessionPrefixes: ['s1'] },
+    ]) {
+      // `upTo` is far enough for a replay from an offset to look up its Events.
+      const bounds = { buffer: 1, upTo: 10_000, wanted: undefined, pageSizes: PAGE_SIZES };
+      Array.from(replay(db, start, { ...bounds, ...hint }));
+    }
   }
   const history = createQueries(new Reader('unused', db));
   for (const query of [{}, { sessionId: 1 }, { session: 's1' }, { sessionIds: [1, 2] }]) {

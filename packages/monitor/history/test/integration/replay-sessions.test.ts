@@ -267,6 +267,16 @@ describe('replay of everything', () => {
     expect(await told(store.history, { type: 'offset', offset: 0 })).toEqual(['s1 0:0']);
   });
 
+  it('a replay of some prefixes has their sessions, oldest first', async () => {
+    await using store = await testStore();
+    const names = ['c7/b', 'c70', 'c7', 'c7.', 'd/a\0b', 'c7/a'];
+    await store.history.append(names.map((session) => at(0, { session })));
+    const steps = await told(store.history, ALL, undefined, { sessionPrefixes: ['d', 'c7/'] });
+    expect(steps).toEqual(
+      ['c7/b', 'c7', 'd/a\0b', 'c7/a'].flatMap((name) => [`${name} 0:0`, `/${name}`]),
+    );
+  });
+
   it('a replay of everything skips sessions that the hint excludes', async () => {
     await using store = await testStore({ buffer: 1 });
     const other = { session: 's2', source: 'aep://test/agent/a1/session/s2' };
@@ -399,7 +409,11 @@ describe('Events without a position', () => {
 });
 
 describe('a replay up to an offset', () => {
-  it.each([{ sessions: new Set(['s2']) }, { typePrefixes: ['run.', 'run.started'] }])(
+  it.each([
+    { sessions: new Set(['s2']) },
+    { sessionPrefixes: ['s2'] },
+    { typePrefixes: ['run.', 'run.started'] },
+  ])(
     'a replay that looks up its Events returns those in its range once, in log order (%#)',
     async (hint) => {
       await using store = await testStore();
