@@ -124,6 +124,11 @@ export function isRestricted({ only }: Principal): boolean {
   return RESTRICTIONS.some((list) => only?.[list] !== undefined);
 }
 
+/** Returns whether a caller is limited to some sessions, and so has no Events without one. */
+export function needsSession({ only }: Principal): boolean {
+  return (only?.session ?? only?.sessionPrefixes) !== undefined;
+}
+
 /** Returns whether a caller is an app's user, who came in through its login. */
 export function isUser({ loginExpiresAt }: Principal): boolean {
   return loginExpiresAt !== undefined;

@@ -4,6 +4,7 @@ import { withResolvers } from '@aepkit/utils';
 import { expect, it, vi } from 'vitest';
 
 import { type Login, LoginAccess, type LoginAccessOptions, type User } from '../src/index.js';
+import { toPrincipal } from '../src/user.js';
 
 const KIM: User = { name: 'kim', scopes: ['observe'], sessions: ['kim'] };
 
@@ -161,4 +162,9 @@ it("a flood of logouts doesn't undo an earlier one", async () => {
   access.logout('kim');
   for (let id = 0; id < 10_000; id++) access.logout(id);
   expect(access.isRevoked(principal)).toBe(true);
+});
+
+it("a user's prefix means the same with a final slash", () => {
+  const { only } = toPrincipal({ name: 'kim', scopes: [], sessions: ['kim/', 7] });
+  expect(only).toEqual({ sessionPrefixes: ['kim', '7'] });
 });

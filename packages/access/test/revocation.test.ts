@@ -22,6 +22,18 @@ it.each([
   expect(rules.isRevoked(caller)).toBe(isRevoked);
 });
 
+it.each([
+  [['cust-8'], true],
+  [['cust-7/a'], true],
+  [['cust-7/'], false],
+  [['cust-8', 'cust-7'], false],
+])('isRevoked follows a token whose prefix cust-7 becomes %j', (sessionPrefixes, isRevoked) => {
+  const rules = access({ tokens: [{ ...entry, only: { sessionPrefixes: ['cust-7'] } }] });
+  const caller = rules.authenticate(request(bearer(ALL)));
+  rules.setTokens([{ ...entry, only: { sessionPrefixes } }]);
+  expect(rules.isRevoked(caller)).toBe(isRevoked);
+});
+
 it('an invalid list of tokens grants nothing, but still revokes what it removes or changes', () => {
   const named = (name: string) => ({ ...entry, name, token: `${ALL}-${name}` });
   const rules = access({ tokens: ['kept', 'removed', 'widened'].map(named) });

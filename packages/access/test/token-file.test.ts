@@ -42,6 +42,22 @@ describe('a token file', () => {
     expect(tokenLine(entry)).not.toContain(entry.token);
   });
 
+  it('has the prefixes that tokenLine wrote, without a final slash', () => {
+    const only = { sessionPrefixes: ['cust-7/', 'a,b =%2F', 'ü/x'] };
+    const line = tokenLine({ name: 'ci', token: 'emit-token-0123456789', scopes: ['emit'], only });
+    expect(parseTokenFile(line)[0]?.only).toEqual({
+      sessionPrefixes: ['cust-7', 'a,b =%2F', 'ü/x'],
+    });
+  });
+
+  it.each(['', 'a,', '/', '%2F', '/a', 'a//', 'a/*', 'a%00', 'a'.repeat(513)])(
+    'refuses prefix=%s',
+    (value) => {
+      const line = `ci emit emit-token-0123456789 prefix=${value}`;
+      expect(() => parseTokenFile(line)).toThrow(/^line 1: a (prefix must|restriction needs)/);
+    },
+  );
+
   it('may be empty', () => {
     expect(parseTokenFile('')).toEqual([]);
     expect(parseTokenFile('\n# nobody\n')).toEqual([]);

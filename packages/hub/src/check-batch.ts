@@ -1,5 +1,4 @@
 import type { Principal } from '@aepkit/access';
-import { mayAccess } from '@aepkit/access/internal/principal';
 import { isCommand, type OutgoingEvent, type WireEvent } from '@aepkit/envelope';
 import {
   type Attributes,
@@ -14,6 +13,7 @@ import { errorMessage, ignoreErrors } from '@aepkit/utils';
 import type { Ingress, Refused } from './contracts.js';
 import { HubError } from './errors.js';
 import { checkNotClosing, checkNotRevoked, type HubState } from './hub-state.js';
+import { findRestrictionError } from './restriction-errors.js';
 
 /**
  * Limits the attributes that logs and routers use as keys. V8 hashes strings beyond 16,383
@@ -114,10 +114,8 @@ function checkMayEmit(principal: Principal, event: Attributes, index: number): v
     const detail = 'the emit scope is required. Use a token that has it';
     throw new HubError('unauthorized', detail, { index });
   }
-  if (!mayAccess(principal, event)) {
-    const detail = 'the token is restricted to other agents or sessions. Use another token';
-    throw new HubError('unauthorized', detail, { index });
-  }
+  const error = findRestrictionError(principal, event, index);
+  if (error !== undefined) throw error;
 }
 
 function checkCapacity({ uncommitted }: HubState, caller: Principal, bytes: number): void {

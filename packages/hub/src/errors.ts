@@ -19,7 +19,8 @@ const STATUS = {
 /**
  * Why the hub rejected a request.
  *
- * - `invalid-event`: a batch entry isn't a `WireEvent`.
+ * - `invalid-event`: a batch entry isn't a `WireEvent`, or has no session although its sender is
+ *   restricted to some.
  * - `unauthorized`: the principal lacks the scope `emit` or `observe`, its `ceiling` is unknown, or
  *   an emitter tried to subscribe (AEP-0003 §8).
  * - `command-refused`: a command was batched with other Events, didn't arrive over a duplex

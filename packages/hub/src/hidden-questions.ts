@@ -1,6 +1,6 @@
 // An agent doesn't know that a server has hidden a part of its question, and would accept any
 // Allow. So the stored question is marked, and each answer is checked against that mark.
-import type { Principal } from '@aepkit/access';
+import { isOutsidePrefixes, type Principal } from '@aepkit/access/internal/principal';
 import type { AepEvent, JsonObject, WireEvent } from '@aepkit/envelope';
 import { attributesOf, parseStored, seal } from '@aepkit/envelope/internal';
 import {
@@ -106,6 +106,8 @@ export class HiddenQuestions {
   async check({ event }: WireEvent, caller: Principal): Promise<Refused | undefined> {
     const { type, session = '', subject = '', data } = event;
     if (type !== 'control.attention.respond' || own(data?.answer, 'option') === 'deny') return;
+    // The router refuses these all alike. Our refusal would reveal a neighbor's question.
+    if (isOutsidePrefixes(caller, session)) return;
 
     const open = await callLog(() => this.#open.find(session, subject));
     const questions = open.filter((question) => mayAllow(question.event, data?.answer));

@@ -94,6 +94,14 @@ it('an altered question can only be denied, however the answer is spelled', asyn
   expect([await answer({ option: 'deny' }), await answer({ text: 'Deny' })]).toEqual([true, true]);
 });
 
+it("a refusal doesn't reveal a hidden question under another prefix", async () => {
+  const { ask, answer } = startRedacting();
+  await ask({ prompt: 'Run hush?' });
+  const under = (prefix: string) => ({ ...EVERYTHING, only: { sessionPrefixes: [prefix] } });
+  await expect(answer(ALLOW, under('other'))).rejects.toThrow('restricted to other');
+  await expect(answer(ALLOW, under('s'))).rejects.toThrow(REFUSAL);
+});
+
 it('an altered question that is no permission still takes any answer but Allow', async () => {
   const choice = startRedacting();
   await choice.ask({ kind: 'input', options: [{ id: 'allow', label: 'hush' }] });

@@ -107,7 +107,8 @@ it.each(['kimberly', undefined])("a caller can't write to the session %s", async
     session,
     seq: session ? 0 : undefined,
   });
-  await expect(hub.ingest([event], from)).rejects.toMatchObject({ code: 'unauthorized' });
+  const code = session ? 'unauthorized' : 'invalid-event';
+  await expect(hub.ingest([event], from)).rejects.toMatchObject({ code });
 });
 
 it("the roster has only the caller's sessions, while they're claimed", async () => {

@@ -52,9 +52,9 @@ export interface Host {
    * methods get a 405.
    *
    * A `RouteError` thrown by `handle` becomes the response, and any other error is logged and
-   * becomes a 500. Tokens restricted to certain agents or sessions can only use `emit` routes,
-   * where the hub checks each Event. The same goes for tokens limited to their own sessions, unless
-   * you set `obeysSenders`.
+   * becomes a 500. Tokens restricted to certain agents, sessions or prefixes can only use `emit`
+   * routes, where the hub checks each Event. The same goes for tokens limited to their own
+   * sessions, unless you set `obeysSenders`.
    *
    * @throws TypeError if the path already has one of the methods
    */

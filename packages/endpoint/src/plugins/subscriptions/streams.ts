@@ -55,6 +55,7 @@ export class Streams {
   #createView(caller: Principal, ceiling: Capture | undefined): LogView {
     return {
       senders: caller.only?.sender,
+      sessionPrefixes: caller.only?.sessionPrefixes,
       isVisible: (event) => mayAccess(caller, event),
       lower: (events) => this.#host.hub.lower(events.map(seal), ceiling, caller),
     };

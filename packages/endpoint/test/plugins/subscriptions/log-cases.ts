@@ -4,7 +4,7 @@ import { cp, rm } from 'node:fs/promises';
 import { parseEvent } from '@aepkit/envelope';
 import type { EventLog } from '@aepkit/hub';
 import { buildSession, buildWire, tempDir } from '@aepkit/testkit';
-import { expect, it, onTestFinished } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 
 import { serve, take } from './support.js';
 
@@ -43,6 +43,23 @@ export async function start(storage: Storage) {
 }
 
 export function testEveryLog(create: Create): void {
+  it('a token for a prefix gets only its sessions, and the log is told to skip the rest', async () => {
+    const { add, authorize, log, replay, subscribe } = await start(await create());
+    const only = { sessionPrefixes: ['cust-7'] };
+    const headers = await authorize({ name: 'seven', scopes: ['observe'], only });
+    const subscription = subscribe({}, headers);
+    await subscription.opened;
+    await add(['cust-70/a', 'cust-7/a', 'cust-8', 'cust-7']);
+    const live = await take(subscription, 2);
+    expect(live.map(({ session_id: session }) => session)).toEqual(['cust-7/a', 'cust-7']);
+
+    const spy = vi.spyOn(log, 'replay');
+    expect(await replay('earliest', {}, headers)).toEqual(['cust-7/a', 'cust-7']);
+    expect(spy.mock.lastCall?.[2]).toMatchObject(only);
+    const filter = { types: '*', session_id: 'cust-8' };
+    expect(await replay('earliest', { filter }, headers)).toEqual(['rejected']);
+  });
+
   it('every Event of a commit has a cursor that resumes right after it [S-089, S-094, S-095]', async () => {
     const { log, subscribe, replay } = await start(await create());
     const subscription = subscribe();

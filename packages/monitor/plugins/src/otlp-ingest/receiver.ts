@@ -33,7 +33,8 @@ const UNKNOWN_SPAN: Explanation = {
 };
 const FORBIDDEN_SPAN: Explanation = {
   reason: 'rejected: the token is for another service.name or session',
-  remedy: 'Correct OTEL_SERVICE_NAME in the sender, or give it another token.',
+  remedy:
+    'Correct OTEL_SERVICE_NAME or gen_ai.conversation.id in the sender, or give it another token.',
 };
 const INVALID_SPAN: Explanation = {
   reason: 'rejected: invalid ids or times',
@@ -165,7 +166,8 @@ function toExample(name: string): string | undefined {
  * may inherit one from its turn.
  */
 function mayReport(caller: Principal, { agent, session }: AgentSpan): boolean {
-  return mayAccess(caller, { agent, session: session ?? caller.only?.session?.[0] });
+  if (session === undefined) return caller.only?.agent?.includes(agent) ?? true;
+  return mayAccess(caller, { agent, session });
 }
 
 function buildRejection(invalidCount: number, forbiddenCount: number): Rejection | undefined {

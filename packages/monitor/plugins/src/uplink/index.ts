@@ -76,8 +76,8 @@ export const uplinkPlugin = definePlugin({
 
     if (uplink.leftOut > 0) {
       yield problem(
-        `${uplink.url} lacks ${formatCount(uplink.leftOut, 'Event')}, because their sessions belong to another token there`,
-        'Ask its owner to run: aep access move OLD NEW. The uplink then sends them again.',
+        `${uplink.url} lacks ${formatCount(uplink.leftOut, 'Event')}, because their sessions belong to another token there, or they have none and this token needs one`,
+        'For such sessions, ask its owner to run: aep access move OLD NEW. The uplink then sends them again.',
       );
     }
     const backlog = `${formatCount(uplink.waiting, 'Event')} to send`;

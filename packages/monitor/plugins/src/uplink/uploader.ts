@@ -198,7 +198,7 @@ export class UplinkUploader {
     if (this.#skippedCount === 0) {
       this.#deps.logger.warn(
         { uplink: this.#deps.settings.url },
-        'the central monitor leaves out sessions that belong to another token. Its owner can move them with: aep access move',
+        'the central monitor leaves out sessions that belong to another token, or Events without a session if this token needs one. Its owner can move sessions with: aep access move',
       );
     }
     await this.#saveSkippedCount(this.#skippedCount + events);

@@ -80,12 +80,17 @@ it.for(Object.entries(RIGHTS))('%s needs %j', async ([route, [scope, own]]) => {
       scopes: ['observe', 'control'],
       only: { agent: ['pi'] },
     }),
+    forOnePrefix: await isRefused(route, {
+      scopes: ['observe', 'control'],
+      only: { sessionPrefixes: ['cust-7'] },
+    }),
     asAgent: await isRefused(route, 'owner-file'),
   }).toEqual({
     withOtherScopes: true,
     withAllScopes: scope === 'owner',
     forOwnSessions: own === undefined,
     forOneAgent: true,
+    forOnePrefix: true,
     asAgent: scope !== 'observe',
   });
 });

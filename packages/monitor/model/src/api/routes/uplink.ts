@@ -15,7 +15,8 @@ const UPLINK_STATE = Type.Object({
 });
 /**
  * An uplink's status. `waiting` counts unsent Events, and `leftOut` those whose sessions belong to
- * another sender at the central monitor. `error` is from the last attempt.
+ * another sender at the central monitor, or that lack the session which its token needs. `error` is
+ * from the last attempt.
  */
 export type UplinkState = Data<typeof UPLINK_STATE>;
 

@@ -3,7 +3,7 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
 
 import type { Principal } from '@aepkit/access';
-import { emitsAs, toKeylessSender } from '@aepkit/access/internal/principal';
+import { emitsAs, needsSession, toKeylessSender } from '@aepkit/access/internal/principal';
 import { httpBinding } from '@aepkit/binding-http/hono';
 import { isCommand, type WireEvent } from '@aepkit/envelope';
 import { seal } from '@aepkit/envelope/internal';
@@ -36,8 +36,8 @@ export const KEYLESS_HEADER = 'aep-keyless';
 
 /**
  * An uplink response header with the comma-separated indexes of Events that were skipped because
- * other senders own their sessions. Skipping them keeps later Events flowing. Moving the sessions
- * resets the uplink's offset, so it sends them again.
+ * other senders own their sessions, or because they have none. Skipping them keeps later Events
+ * flowing. Moving the sessions resets the uplink's offset, so it sends them again.
  */
 export const LEFT_OUT_HEADER = 'aep-left-out';
 
@@ -115,8 +115,9 @@ export function importRoutes(
 }
 
 /**
- * Stores a batch. If `leftOut` is given, Events for other senders' sessions are skipped instead of
- * failing the batch, and their indexes are added to it.
+ * Stores a batch. If `leftOut` is given, Events that would hold up an uplink forever are skipped,
+ * and their indexes are added to it: those for other senders' sessions, and those without a session
+ * if the token needs one.
  */
 async function store(
   hub: Hub,
@@ -124,19 +125,22 @@ async function store(
   from: Ingress,
   leftOut: number[] | undefined,
 ): Promise<IngestReceipt> {
-  try {
-    return await hub.ingest(events.map(seal), from);
-  } catch (error) {
-    const isTaken = error instanceof HubError && error.code === 'session-taken';
-    if (!isTaken || leftOut === undefined) throw error;
+  if (leftOut === undefined) return await hub.ingest(events.map(seal), from);
 
-    const foreignSessions = new Set<string | undefined>(error.sessions);
-    const acceptedEvents: WireEvent[] = [];
-    for (const [index, wire] of events.entries()) {
-      if (foreignSessions.has(wire.event.session)) leftOut.push(index);
-      else acceptedEvents.push(wire);
+  const ingestExcept = async (sessions: readonly (string | undefined)[]) => {
+    const skipped = new Set(needsSession(from.principal) ? [undefined, ...sessions] : sessions);
+    const kept = events.filter(({ event }) => !skipped.has(event.session));
+    const receipt = await hub.ingest(kept.map(seal), from);
+    for (const [index, { event }] of events.entries()) {
+      if (skipped.has(event.session)) leftOut.push(index);
     }
-    return await hub.ingest(acceptedEvents, from);
+    return receipt;
+  };
+  try {
+    return await ingestExcept([]);
+  } catch (error) {
+    if (!(error instanceof HubError && error.code === 'session-taken')) throw error;
+    return await ingestExcept(error.sessions);
   }
 }
 

@@ -299,3 +299,20 @@ it.each([
     capture === 'metadata' ? /shop|fix/ : /hunter2/,
   );
 });
+
+it("a token for a prefix sends its turns with their unnamed spans, and nobody else's", async () => {
+  await using dir = await tempDir();
+  const monitor = await startIngest({ data: dir.path });
+  const as = { scopes: ['emit'], only: { sessionPrefixes: ['cust-7'] } } as const;
+  for (const session of ['cust-7/a', 'cust-8/a', undefined]) {
+    const attributes =
+      session === undefined ? AGENT : { ...AGENT, 'gen_ai.conversation.id': session };
+    await send(monitor, buildTrace('bot', { attributes }, { attributes: TOOL }), { as });
+  }
+  await monitor.close();
+
+  await using restarted = await startIngest({ data: dir.path });
+  const events = await Array.fromAsync(restarted.service(HISTORY)!.events(), ({ event }) => event);
+  expect(new Set(events.map(({ session }) => session))).toEqual(new Set(['cust-7/a']));
+  expect(events.map(({ type }) => type)).toContain('tool.completed');
+});

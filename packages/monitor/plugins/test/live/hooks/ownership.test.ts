@@ -117,3 +117,16 @@ it.for<[Caller, string]>([
   await live.call('POST /api/import/events', { as, headers: EVENTS, body });
   expect(live.service(HISTORY)?.findSender?.(session)).toBe(sender);
 });
+
+it("a hook call with a prefix's token can't tell whether a session outside it exists", async () => {
+  const { name } = await live.open();
+  const as: Caller = { scopes: ['emit'], only: { sessionPrefixes: ['cust-7'] } };
+  const call = async (session: string) => {
+    const body = { session_id: session, hook_event_name: 'SessionStart' };
+    const response = await live.call('POST /hooks/claude-code', { as, body });
+    return [response.status, response.body];
+  };
+  const unknown = await call(createId());
+  expect(await call(name.session)).toEqual(unknown);
+  expect([unknown[0], (await call('cust-7/a'))[0]]).toEqual([403, 202]);
+});
