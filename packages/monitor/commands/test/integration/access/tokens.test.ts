@@ -119,6 +119,8 @@ it('aep lists the senders, finds the sessions of a person, and moves them to a n
 it.each([
   ['create-token owner --scope emit', 'not one of: owner'],
   ['create-token reader --scope observe --own-sessions', '--person'],
+  ['create-token seven --scope emit --session cust-7/', 'use --prefix'],
+  ['create-token seven --scope emit --prefix /', 'no slash at the start'],
   ['create-token admin --scope emit', 'add --rotate'],
   ['create-token old --scope emit --expires 2020-01-01', 'in the future'],
   ['revoke token nobody', 'aep access list tokens'],
@@ -126,6 +128,23 @@ it.each([
   await create('admin --scope emit');
   const { code, stdout, stderr } = await run(command);
   expect([code === 0, stdout, stderr]).toEqual([false, '', expect.stringContaining(hint)]);
+});
+
+it('a rotation keeps the prefixes of a token, unless it is given others', async () => {
+  await create('seven --scope emit --prefix cust-7/ shared --prefix cust-8');
+  await create('seven --rotate --agent codex');
+  await create('seven --rotate --prefix cust-9');
+  expect(lines((await run('list tokens')).stdout).map((row) => row.split('expires, ')[1])).toEqual([
+    'only under cust-7 or shared or cust-8',
+    'only agent codex, only under cust-7 or shared or cust-8',
+    'only agent codex, only under cust-9',
+  ]);
+});
+
+it('--own-sessions says what it needs, unless a running server can serve it', async () => {
+  const command = 'create-token kim --scope emit observe --own-sessions';
+  expect((await run(command)).stderr).not.toContain('--prefix');
+  expect((await run(`${command} --data ${home.file('later')}`)).stderr).toContain('use --prefix');
 });
 
 it('a token gets exactly the limits of its flags, and the list never shows its hash', async () => {
