@@ -62,7 +62,10 @@ export async function* replayRemaining(
 }
 
 /** Returns the first Event that a log still has. */
-export async function findFirst(log: EventLog, upTo: LogOffset): Promise<EventStep | undefined> {
+export async function findFirst(
+  log: Pick<EventLog, 'replay'>,
+  upTo: LogOffset,
+): Promise<EventStep | undefined> {
   for await (const page of replayRemaining(log, 0, upTo, { skipEvicted: true })) {
     if (page !== 'gap' && page.length > 0) return page[0];
   }

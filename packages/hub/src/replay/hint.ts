@@ -3,15 +3,15 @@ import { SEVERITIES, type Severity } from '@aepkit/envelope';
 import { defined } from '@aepkit/utils';
 
 import type { EventLog, ReplayHint } from '../event-log.js';
-import type { LiveSubscription } from '../fanout.js';
+import type { Selection } from '../subscribe-request.js';
 
 /**
  * Also restricts a replay to the sessions that a token may read. A connection's subscriptions all
  * have the same principal and senders.
  */
 export async function createHint(
-  log: EventLog,
-  subscriptions: readonly LiveSubscription[],
+  log: Pick<EventLog, 'findSessions'>,
+  subscriptions: readonly Selection[],
 ): Promise<ReplayHint> {
   const [first] = subscriptions;
   const types = union(subscriptions.map(({ filter }) => toTypePrefixes(filter)));
@@ -34,13 +34,13 @@ function union<T>(lists: readonly (Iterable<T> | undefined)[]): Set<T> | undefin
   return lists.includes(undefined) ? undefined : new Set(lists.flatMap((list = []) => [...list]));
 }
 
-function toTypePrefixes({ source }: LiveSubscription['filter']): string[] | undefined {
+function toTypePrefixes({ source }: Selection['filter']): string[] | undefined {
   if (source.type === undefined) return undefined;
   const types = [source.type].flat().filter((type) => typeof type === 'string');
   return types.map((type) => type.replace('*', ''));
 }
 
-function toSeverities(filter: LiveSubscription['filter']): Severity[] | undefined {
+function toSeverities(filter: Selection['filter']): Severity[] | undefined {
   if (filter.source.severity === undefined) return undefined;
   return SEVERITIES.filter((severity) =>
     filter.explain({ severity }).clauses.some(({ key, matches }) => key === 'severity' && matches),

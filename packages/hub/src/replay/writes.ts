@@ -1,7 +1,7 @@
 import { setImmediate } from 'node:timers/promises';
 
 import type { WireEvent } from '@aepkit/envelope';
-import { attributesOf, hasSessionPrefix, headOf, textOf } from '@aepkit/envelope/internal';
+import { textOf } from '@aepkit/envelope/internal';
 
 import { SharedBatch, SharedDelivery } from '../delivery.js';
 import type { LogOffset } from '../event-log.js';
@@ -18,9 +18,8 @@ import { needsPipeline } from '../redaction.js';
 import type { ReplaySegment } from '../segments.js';
 import type { Notice, ReplaySource, Step } from './contracts.js';
 import { createHint } from './hint.js';
+import { eventMatcher } from './selection.js';
 
-/** `epoch` is left out: a head has 0 where the Event has none, which a filter tells apart. */
-const HEAD_KEYS: readonly string[] = ['type', 'source', 'session'];
 /** A log's pages can be tiny. They count as one until they have filled this many writes. */
 const PAGE_WRITES = 4;
 
@@ -136,30 +135,6 @@ export class ReplayWrites {
       ends,
     };
   }
-}
-
-/** Returns a function that finds the subscriptions that want an Event, and may have it. */
-function eventMatcher(
-  subscriptions: readonly LiveSubscription[],
-): (wire: WireEvent) => readonly LiveSubscription[] {
-  // Logs may parse Events lazily. The empty filter needs no attributes, and the usual ones need
-  // only the head, if the log has one.
-  const sole = soleElement(subscriptions);
-  if (sole?.filter.text === '{}' && sole.prefixes === undefined) {
-    return () => subscriptions;
-  }
-  const isHeadEnough = subscriptions.every(({ filter }) =>
-    Object.keys(filter.source).every((key) => HEAD_KEYS.includes(key)),
-  );
-  return (wire) => {
-    const attributes = isHeadEnough ? headOf(wire) : attributesOf(wire);
-    return subscriptions.filter(
-      ({ closed, filter, prefixes }) =>
-        !closed &&
-        (prefixes === undefined || hasSessionPrefix(attributes.session, prefixes)) &&
-        filter.matches(attributes),
-    );
-  };
 }
 
 function toDelivery(stored: WireEvent, rank: number, redacts: boolean): SharedDelivery {
