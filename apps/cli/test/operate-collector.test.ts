@@ -36,7 +36,7 @@ it('a name continues after --count, is listed with its filter, and can be delete
   expect(await tail(...flags)).toEqual(['jobs/b', 'jobs/c']);
 
   expect((await aep.call(['consumers'])).stdout).toMatch(
-    /^NAME +LAG +LAST SEEN +TOKEN +READS\nmail\/0 +\d+ s +[\d: -]+ +owner +all Events under jobs\/\n$/,
+    /^NAME +LAG +STATE +LAST SEEN +TOKEN +READS\nmail\/0 +\d+ s +free +[\d: -]+ +owner +all Events under jobs\/\n$/,
   );
   const { stdout } = await aep.call(['consumers', '--json']);
   expect(JSON.parse(stdout)).toMatchObject({ name: 'mail/0', hasGap: false });
@@ -50,10 +50,31 @@ it('a name continues after --count, is listed with its filter, and can be delete
   expect((await aep.call(['consumers'])).stderr).toContain('there are no named consumers');
 });
 
+it('a name starts at a time, and a reset asks before it skips Events', async () => {
+  const flags = ['--name', 'moved', '--session', 'moved/'];
+  const reset = (...args: string[]) =>
+    aep.call(['consumers', 'reset', 'moved', '--since', ...args]);
+  await emit('moved/a');
+  expect(await tail(...flags, '--live')).toEqual([]);
+  await emit('moved/b');
+  // The Events' own time is long ago, and an existing name ignores the flag.
+  expect(await tail(...flags, '--since', '0s')).toEqual(['moved/b']);
+  expect(await reset('now')).toMatchObject({ code: 0 });
+  expect(await reset('1h')).toMatchObject({ code: 0 });
+  expect(await reset('now')).toMatchObject({
+    code: 2,
+    stderr: expect.stringMatching(/skips Events that moved has yet to handle.*--yes/s),
+  });
+  expect(await tail(...flags)).toEqual(['moved/a', 'moved/b']);
+  await reset('start');
+  expect(await reset('now', '--yes')).toMatchObject({ code: 0 });
+  expect(await tail(...flags)).toEqual([]);
+  await aep.call(['consumers', 'delete', 'moved']);
+});
+
 it.each([
-  '--live',
   '--state s.json',
-  '--since 1h',
+  '--until 1h',
   '--delivery replayable',
   'a.jsonl',
   '--session a/ --session b',

@@ -1,75 +1,11 @@
-import { writeFile } from 'node:fs/promises';
-
-import { type Client, connect as connectSocket, type SubscribeOptions } from '@aepkit/client';
+import { type Client, connect as connectSocket } from '@aepkit/client';
 import { connect } from '@aepkit/client/http';
 import { addToChecksum, EMPTY_CHECKSUM } from '@aepkit/client/internal';
 import { startRelay } from '@aepkit/relay';
-import { buildWire, type EventOverrides, tempDir } from '@aepkit/testkit';
-import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { buildWire } from '@aepkit/testkit';
+import { describe, expect, it, vi } from 'vitest';
 
-import type { CollectorSettings } from '../src/index.js';
-import { post, start } from './support.js';
-
-const toToken = (name: string) => name.padEnd(32, '-0123456789abcdef');
-const as = (name: string) => ({ authorization: `Bearer ${toToken(name)}` });
-const TOKENS = `fleet emit ${toToken('fleet')}
-worker observe ${toToken('worker')}
-other observe ${toToken('other')}
-narrow observe ${toToken('narrow')} session=s1
-`;
-
-async function setup(settings: CollectorSettings = {}) {
-  const data = await tempDir();
-  onTestFinished(data.remove);
-  await writeFile(data.file('tokens'), TOKENS, { mode: 0o600 });
-  const open = () => start({ data: data.path, synchronous: 'normal', ...settings });
-  let collector = await open();
-  let seq = 0;
-
-  async function call(method: string, name: string, body?: unknown, token = 'worker') {
-    const response = await fetch(`${collector.url}/consumers?${new URLSearchParams({ name })}`, {
-      method,
-      headers: as(token),
-      body: body === undefined ? null : JSON.stringify(body),
-    });
-    return {
-      status: response.status,
-      ...((await response.json()) as Record<'id' | 'cursor' | 'consumers', unknown>),
-    };
-  }
-  return {
-    call,
-    url: () => collector.url,
-    list: async (token?: string) => (await call('GET', '', undefined, token)).consumers,
-    async restart() {
-      await collector.close();
-      collector = await open();
-    },
-    async send(ids: string, members: EventOverrides = {}) {
-      const events = [...ids].map((id) => buildWire({ id, session: 's1', seq: seq++, ...members }));
-      expect(await post(collector.url, events, as('fleet'))).toBe(202);
-    },
-    /** Returns the ids of the Events that are left for a name. */
-    async read(options: SubscribeOptions = {}, token = 'worker') {
-      await using client = connect(collector.url, { token: toToken(token) });
-      let ids = '';
-      const onStatus = ({ type }: { type: string }) => void (ids += type === 'gap' ? '!' : '');
-      for await (const { id } of client.subscribe({
-        name: 'w',
-        live: false,
-        onStatus,
-        ...options,
-      })) {
-        ids += id;
-      }
-      return ids;
-    },
-    async gauges() {
-      const text = await (await fetch(`${collector.url}/metrics`, { headers: as('other') })).text();
-      return text.match(/^aep_consumer_.*/gm) ?? [];
-    },
-  };
-}
+import { controlDate, setup, toToken } from './consumer-support.js';
 
 it('a name starts with all that is stored, and continues after a restart', async () => {
   const { send, read, restart } = await setup();
@@ -115,12 +51,16 @@ describe.each([
 
   it('close() saves while the loop is still busy, without its current Event', async () => {
     const { send, read, url } = await setup();
+    const pass = controlDate();
     await send('abcd');
     const client = connectClient(url(), { token: toToken('worker') });
     const events = client.subscribe({ name: 'w' })[Symbol.asyncIterator]();
     for (const _ of 'abc') await events.next();
     await client.close();
+    await expect(read()).rejects.toMatchObject({ reason: 'name-held' });
+    pass(10_000);
     expect(await read()).toBe('cd');
+    await events.return();
   });
 
   it('a server without a durable log refuses, with the reason', async () => {
@@ -133,18 +73,6 @@ describe.each([
       message: expect.stringContaining('takes a collector'),
     });
   });
-});
-
-it('two processes with one name each get every Event, and the slower one keeps the place', async () => {
-  const { send, read, url } = await setup();
-  await send('abcd');
-  await using client = connect(url(), { token: toToken('worker') });
-  const slow = client.subscribe({ name: 'w' })[Symbol.asyncIterator]();
-  expect((await slow.next()).value?.id).toBe('a');
-  expect(await read()).toBe('abcd');
-  expect((await slow.next()).value?.id).toBe('b');
-  await slow.return();
-  expect(await read()).toBe('');
 });
 
 it('nothing repeats after a reconnect and close()', async () => {
@@ -183,7 +111,9 @@ it('close() saves a replay whose Events have all arrived', async () => {
   await read({ name: 'other' });
   for (const _ of 'bc') await events.next();
   await client.close();
+  controlDate()(10_000);
   expect(await read()).toBe('cd');
+  await events.return();
 });
 
 // Capitals are acks. A resent one reaches a consumer, but isn't stored again.
@@ -246,7 +176,15 @@ it('a bad name, filter or place is refused, and creates nothing', async () => {
   await expect(read({ filter: { type: '*' } })).rejects.toThrow('filter');
   const sessions = Array.from({ length: 200 }, (_, index) => String(index).padEnd(100, 'x'));
   expect(await call('POST', 'w', { filter: { session: sessions } })).toMatchObject({ status: 413 });
-  for (const body of [[], { prefixes: [] }]) {
+  for (const body of [
+    [],
+    { prefixes: [] },
+    { since: '1d' },
+    { since: null },
+    { holder: 'a b' },
+    { holder: 'a', holdMs: 1 },
+    { wait: 1 },
+  ]) {
     expect(await call('POST', 'w', body)).toMatchObject({ status: 400 });
   }
   expect(await list()).toEqual([]);
@@ -266,9 +204,10 @@ it("a token can't read, move or delete another's name", async () => {
   const { send, read, call } = await setup();
   const { id } = await call('POST', 'w', {});
   await send('a');
-  await expect(read({}, 'other')).rejects.toThrow('belongs to the token worker');
+  await expect(read({}, 'other')).rejects.toThrow('belongs to another token.');
   expect(await call('PUT', 'w', { id }, 'other')).toMatchObject({ status: 403 });
   expect(await call('DELETE', 'w', undefined, 'other')).toMatchObject({ status: 403 });
+  expect(await call('PATCH', 'w', { since: 'now' }, 'other')).toMatchObject({ status: 403 });
   expect(await call('POST', 'x', {}, 'fleet')).toMatchObject({ status: 403 });
   expect(await read()).toBe('a');
 });
@@ -283,6 +222,26 @@ it('a restricted token has names too, and only sees its own', async () => {
   expect(await list('other')).toMatchObject([{ name: 'n' }, { name: 'w' }]);
 });
 
+it("tokens with a prefix have names of their own, and can't find each other's", async () => {
+  const { send, read, call, list, gauges } = await setup();
+  await send('a', { session: 'c7/1' });
+  await send('b', { session: 'c8/1' });
+  expect([await read(), await read({}, 'c7'), await read({}, 'c8')]).toEqual(['ab', 'a', 'b']);
+  await read({ name: 'shared' });
+  expect(await list('c7')).toMatchObject([{ name: 'w', token: 'c7' }]);
+  expect(await list()).toMatchObject(['shared', 'w', 'w@c7', 'w@c8'].map((name) => ({ name })));
+  expect(await gauges()).toContain('aep_consumer_gap{consumer="w@c7"} 0');
+
+  for (const name of ['shared', 'w@c8', 'w@nobody']) {
+    expect(await call('DELETE', name, undefined, 'c7')).toMatchObject({ status: 404 });
+    expect(await call('PATCH', name, { since: 0 }, 'c7')).toMatchObject({ status: 404 });
+  }
+  expect(await call('POST', 'w@c8', {}, 'c7')).toMatchObject({ status: 400 });
+  expect(await call('POST', 'x', { prefixes: ['c8'] }, 'c7')).toMatchObject({ status: 403 });
+  expect(await call('DELETE', 'w', undefined, 'c7')).toMatchObject({ status: 200 });
+  expect([await read(), await read({}, 'c7'), await read({}, 'c8')]).toEqual(['', 'a', '']);
+});
+
 it("a deleted name starts over, and its old process can't move the new one", async () => {
   const { send, read, call, url } = await setup();
   await send('abc');
@@ -292,26 +251,29 @@ it("a deleted name starts over, and its old process can't move the new one", asy
   expect(await call('DELETE', 'w')).toMatchObject({ status: 200 });
   expect(await call('DELETE', 'w')).toMatchObject({ status: 404 });
   await call('POST', 'w', {});
-  await expect(old.return()).rejects.toThrow('was deleted');
+  await expect(old.return()).rejects.toThrow('taken over');
   expect(await read()).toBe('abc');
 });
 
 it("a token's names are limited, but its existing ones and other tokens still work", async () => {
-  const { call } = await setup();
-  await Promise.all(Array.from({ length: 100 }, (_, index) => call('POST', `n${index}`, {})));
+  const { call, list } = await setup();
+  await call('POST', 'first', {});
+  await Promise.all(Array.from({ length: 120 }, (_, index) => call('POST', `n${index}`, {})));
+  expect(await list()).toHaveLength(100);
   expect(await call('POST', 'more', {})).toMatchObject({ error: 'too-many-consumers' });
-  expect(await call('POST', 'n7', {})).toMatchObject({ status: 200 });
+  expect(await call('POST', 'first', {})).toMatchObject({ status: 200 });
+  await call('DELETE', 'first');
+  expect(await call('POST', 'next', {})).toMatchObject({ status: 200 });
   expect(await call('POST', 'more', {}, 'other')).toMatchObject({ status: 200 });
 });
 
 it("the lag counts from an Event's arrival, and is 0 once that's handled", async () => {
   const { send, read, list, gauges } = await setup();
-  vi.useFakeTimers({ toFake: ['Date'] });
-  onTestFinished(() => void vi.useRealTimers());
+  const pass = controlDate();
   const arrival = Date.now();
   await read();
   await send('a', { time: '2001-01-01T00:00:00Z' });
-  vi.setSystemTime(arrival + 90_000);
+  pass(90_000);
   await send('b');
 
   expect(await gauges()).toEqual([
@@ -324,14 +286,16 @@ it("the lag counts from an Event's arrival, and is 0 once that's handled", async
 });
 
 it('a gap shows while the consumer is away, and clears once it has been told', async () => {
-  const { send, read, gauges } = await setup({ 'store-mb': 1 });
+  const { send, read, call, gauges } = await setup({ 'store-mb': 1 });
   await send('a');
   await read();
+  await call('POST', 'never-saved', {});
   for (const id of 'bcdefghijk') await send(id, { data: { phase: 'x'.repeat(200_000) } });
   await vi.waitFor(async () => {
     expect(await gauges()).toContain('aep_consumer_gap{consumer="w"} 1');
   });
   expect(await read()).toMatch(/^!.*k$/);
+  expect(await read({ name: 'never-saved' })).toMatch(/^!.*k$/);
   expect(await read({ name: 'new' })).not.toContain('!');
   expect(await gauges()).toEqual(
     expect.arrayContaining([

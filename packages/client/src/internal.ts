@@ -5,6 +5,7 @@ export { httpTarget } from './http/http-target.js';
 export { splitBatches } from './resume/batch-uploader.js';
 export { addToChecksum, type Checksum, EMPTY_CHECKSUM } from './resume/checksum.js';
 export { Memory } from './resume/memory.js';
+export { HOLD_MS } from './resume/name-request.js';
 export { Backoff } from './resume/reconnector.js';
 export { RetryPolicy, type RetryStep, type SendFailure } from './resume/retry-policy.js';
 export { Triage, type TriageStep } from './resume/triage.js';

@@ -2,7 +2,7 @@ import type { Capture } from '@aepkit/envelope';
 import { errorMessage, oncePerCause, printWarning, sanitizeLine } from '@aepkit/utils';
 
 import { MAX_DETAIL_LENGTH } from './errors.js';
-import type { Closed, SubscriptionStatus } from './resume/items.js';
+import type { Closed, NameStatus, SubscriptionStatus } from './resume/items.js';
 
 /** With the default backoff, this many in a row take a few seconds. A reconnect is routine. */
 const FAILURES_BEFORE_WARNING = 4;
@@ -34,6 +34,15 @@ export class Warnings {
         'withheld',
         "the server is withholding the content of Events. Connect with a token, or subscribe with capture: 'metadata'",
       );
+    }
+  }
+
+  checkName({ type, name }: NameStatus): void {
+    if (type === 'waiting') {
+      this.#status(`waiting ${name}`, `another process holds the name ${name}, so this one waits`);
+    } else if (type === 'lost') {
+      const advice = 'If your handler blocks, raise holdMs';
+      this.#status(`lost ${name}`, `another process has taken over the name ${name}. ${advice}`);
     }
   }
 

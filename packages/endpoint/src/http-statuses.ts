@@ -16,6 +16,8 @@ const STATUSES = {
   'unknown-prefix': 404,
   'method-not-allowed': 405,
   'filter-changed': 409,
+  'name-held': 409,
+  'skips-events': 409,
   'too-many-consumers': 409,
   'too-large': 413,
   'rate-limited': 429,

@@ -22,14 +22,16 @@ const collector = await startPlugins(plugins, { store: COLLECTOR.store });
 afterAll(() => collector.close());
 const { events: log } = collector.host.store;
 await log.append([buildWire({ session: 'cust-7/a' })]);
+await collector.call('POST /consumers?name=held', { body: { holder: 'a', holdMs: 3_600_000 } });
 
 const COMMON = {
   200: {},
+  202: { name: 'held', body: { holder: 'b', wait: true } },
   400: { name: '-', body: [] },
   401: { as: 'anonymous', headers: { authorization: 'Bearer a-token-that-nobody-has-made' } },
   403: { as: { scopes: ['emit'] } },
   404: { name: 'unknown', prefix: 'unknown' },
-  409: { body: { filter: { type: 'tool.*' } } },
+  409: { name: 'held', body: { id: 'i', holder: 'b', since: 'now' } },
   413: { body: 'x'.repeat(70_000) },
   503: { isBroken: true },
 };
@@ -47,7 +49,11 @@ it.each(cases)('%s %s answers %s as described', async (method, path, status, { c
   const selection = { prefixes: ['cust-7'] };
   const { body: place } = await collector.call('POST /consumers?name=w', { body: selection });
   const { prefix = 'cust-7', ...common } = COMMON[status];
-  const bodies = { POST: path === '/erase' ? { prefix } : selection, PUT: place };
+  const bodies = {
+    POST: path === '/erase' ? { prefix } : { ...selection, create: false },
+    PUT: place,
+    PATCH: { since: 0 },
+  };
   const { name = 'w', isBroken, body = bodies[method], ...options } = common;
   const members = isBroken
     ? [

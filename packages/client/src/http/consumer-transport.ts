@@ -2,7 +2,7 @@ import { type FetchLike, parseRetryAfter, responseObject } from '@aepkit/utils/h
 
 import type { AddressLookup } from '../address.js';
 import type { ClientOptions } from '../client.js';
-import type { ConsumerTransport } from '../resume/named-place.js';
+import type { ConsumerTransport } from '../resume/name-request.js';
 import { httpTarget } from './http-target.js';
 
 type Options = ClientOptions & {

@@ -74,6 +74,19 @@ export interface Closed<Reason extends string = string> {
   readonly retryInMs?: number;
 }
 
+/**
+ * What happens to a subscription's `name`. An `open` follows once it reads again.
+ *
+ * - `waiting`: another process holds the name, and this one takes over when that ends.
+ * - `lost`: this process was silent for longer than `holdMs`, so another one has taken over, and
+ *   handles its last Events again. This one now waits for its turn.
+ * - `reset`: the name was moved, and the subscription continues from the new place.
+ */
+export interface NameStatus {
+  readonly type: 'waiting' | 'lost' | 'reset';
+  readonly name: string;
+}
+
 /** What a subscription's `items()` yields. `Reason` is the transport's set of close reasons. */
 export type ResumeItem<Reason extends string = string> =
   | Closed<Reason>
@@ -85,6 +98,7 @@ export type ResumeItem<Reason extends string = string> =
   /** The endpoint's gap marker. A `gap` follows. */
   | ExhaustedItem
   | GapItem
+  | NameStatus
   | InvalidItem;
 
 /** What happens to a subscription besides its Events. */

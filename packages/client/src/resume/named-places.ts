@@ -1,5 +1,6 @@
-import { succeeds } from '@aepkit/utils';
+import { isCount, isInstance, succeeds } from '@aepkit/utils';
 
+import { HOLD_MS } from './name-request.js';
 import { NamedPlace, type NameSettings, type Subscriber } from './named-place.js';
 
 /** What a client adds to the options of its subscriptions. */
@@ -19,9 +20,10 @@ export class NamedPlaces {
 
   open(subscriber: Subscriber): NamedPlace {
     const place = new NamedPlace({ ...this.#settings, ...subscriber });
-    // The loop saves too, and reports a failure. But it may be busy when the program exits.
+    // The loop does this too, and reports a failure. But it may be busy when the program exits.
     subscriber.ended.addEventListener('abort', () => {
-      const save = succeeds(place.flush()).finally(() => this.#saves.delete(save));
+      const saving = subscriber.isBusy() ? place.flush() : place.release();
+      const save = succeeds(saving).finally(() => this.#saves.delete(save));
       this.#saves.add(save);
     });
     return place;
@@ -35,6 +37,9 @@ export class NamedPlaces {
 
 interface NamedOptions extends NameOptions {
   readonly name?: unknown;
+  readonly since?: unknown;
+  readonly holdMs?: unknown;
+  readonly live?: boolean | undefined;
   readonly from?: unknown;
   readonly positions?: unknown;
   readonly resume?: unknown;
@@ -44,20 +49,46 @@ interface NamedOptions extends NameOptions {
 /**
  * Returns the place of a subscription, if it has a name.
  *
- * @throws TypeError if its options don't allow one
+ * @param interest which Events it reads
+ * @throws TypeError or RangeError if its options don't allow one
  */
 export function openPlace(
-  { name, names, from = 'all', positions, resume, redeliveries }: NamedOptions,
-  subscriber: Omit<Subscriber, 'name'>,
+  options: NamedOptions,
+  interest: object,
+  subscriber: Omit<Subscriber, 'name' | 'request'>,
 ): NamedPlace | undefined {
-  if (name === undefined) return undefined;
+  const { name, names, since, holdMs, live = true } = options;
+  if (name === undefined) {
+    if ((since ?? holdMs) !== undefined) throw new TypeError('since and holdMs need a name');
+    return undefined;
+  }
   if (typeof name !== 'string') throw new TypeError("name must be a string, such as 'failures'");
   if (names === undefined) {
     throw new TypeError('name needs the WebSocket or HTTP client. With this one, use positions');
   }
+  assertNoOtherStart(options);
+  const request = { ...interest, since: toSince(since), holdMs: toHoldMs(holdMs), wait: live };
+  return names.open({ ...subscriber, name, request });
+}
+
+function assertNoOtherStart({ from = 'all', positions, resume, redeliveries }: NamedOptions): void {
   if (from !== 'all' || (positions ?? resume) !== undefined) {
-    throw new TypeError('a name decides where to start, so leave out from, positions and resume');
+    throw new TypeError(
+      'a name decides where to start, so leave out from, positions and resume. For a new name, use since',
+    );
   }
   if (redeliveries === true) throw new TypeError("a name can't be combined with redeliveries");
-  return names.open({ ...subscriber, name });
+}
+
+/** The collector reads a string, and refuses one that isn't a time. */
+function toSince(since: unknown): number | string | undefined {
+  const value = isInstance(since, Date) ? since.getTime() : since;
+  if (value === undefined || typeof value === 'string') return value;
+  if (typeof value === 'number' && Number.isFinite(value)) return value;
+  throw new TypeError("since must be a valid Date, Unix milliseconds, an ISO time or 'now'");
+}
+
+function toHoldMs(holdMs: unknown = HOLD_MS.min): number {
+  if (isCount(holdMs) && holdMs >= HOLD_MS.min && holdMs <= HOLD_MS.max) return holdMs;
+  throw new RangeError(`holdMs must be a whole number from ${HOLD_MS.min} to ${HOLD_MS.max}`);
 }

@@ -21,6 +21,10 @@ class Scripted extends Subscription {
     // The test calls `play` instead.
   }
 
+  protected disconnect(): void {
+    // There's no connection.
+  }
+
   protected fit(): number {
     return Infinity;
   }

@@ -1,9 +1,8 @@
-import { createInterface } from 'node:readline';
-
 import { prefixRoot } from '@aepkit/envelope/internal';
 import { formatCount, own, quoteWord } from '@aepkit/utils';
 
 import { clientCommand, CliError, UsageError } from '../command.js';
+import { confirm } from '../confirm.js';
 import type { Context } from '../context.js';
 import { type Endpoint, findEndpoint } from '../endpoint.js';
 import { callRoute } from '../request.js';
@@ -37,7 +36,9 @@ export function eraseCommand(context: Context) {
       const found = await count(context, endpoint, prefix);
       if (found.events > 0) {
         context.say(`found data in ${describe(found)} under ${quoteWord(prefix)}`);
-        if (flags.yes !== true) await confirm(context);
+        const isConfirmed =
+          flags.yes ?? (await confirm(context, "Erase it? This can't be undone."));
+        if (!isConfirmed) throw new CliError('nothing was erased');
       }
       // Even if it found none: a crash can leave copies that no reader sees.
       const erased = await erase(context, endpoint, { prefix });
@@ -66,17 +67,6 @@ async function erase(context: Context, endpoint: Endpoint, body: object): Promis
   const request = { method: 'POST', path: 'erase', body, timeoutMs: TIMEOUT_MS };
   const { events, sessions } = await callRoute(context, endpoint, request);
   return { events: Number(events), sessions: Number(sessions) };
-}
-
-async function confirm(context: Context): Promise<void> {
-  if (!context.stdin.isTTY) {
-    throw new UsageError("can't ask for confirmation without a terminal. Add --yes to skip it");
-  }
-  context.stderr.write("Erase it? This can't be undone. [y/N] ");
-  const lines = createInterface({ input: context.stdin, terminal: false });
-  const answer = await lines[Symbol.asyncIterator]().next();
-  lines.close();
-  if (!/^y(es)?$/i.test(String(answer.value).trim())) throw new CliError('nothing was erased');
 }
 
 function describe({ events, sessions }: Erased): string {

@@ -40,27 +40,22 @@ export async function* subscribe(
   endpoint: Endpoint,
   request: TailRequest,
 ): AsyncGenerator<ResumeItem> {
-  const { filter, prefix, capture, live, follow, delivery, key, positionFile, signal } = request;
+  const { filter, prefix, capture, follow, delivery, key, signal } = request;
   if (delivery !== undefined) {
     yield* subscribeByModel(endpoint, request);
     return;
   }
   const { url } = endpoint;
-  const positions =
-    request.since === undefined
-      ? positionFile && openSessionStore(positionFile)
-      : startAt(request.since);
-  const from = live === true ? undefined : 'all';
   const client = isWeida(url) ? await connectWeida(url, key) : connect(...toTarget(endpoint));
-  const options = defined({
-    name: request.name,
-    filter,
-    prefix,
-    capture,
-    positions,
-    from,
-  } as const);
+  const options = defined({ filter, prefix, capture, ...toStart(request) });
   yield* client.subscribe({ ...options, live: follow, signal }).items();
+}
+
+function toStart({ name, live, since, positionFile }: TailRequest) {
+  if (name !== undefined) return { name, since: live === true ? 'now' : since };
+  const positions =
+    since === undefined ? positionFile && openSessionStore(positionFile) : startAt(since);
+  return { positions, from: live === true ? undefined : ('all' as const) };
 }
 
 function startAt(since: number): PositionStore {

@@ -2,7 +2,7 @@
 import { cp, mkdir, readFile, symlink, writeFile } from 'node:fs/promises';
 import { delimiter, dirname, join } from 'node:path';
 
-import { launch, reservePort, tempDir } from '@aepkit/testkit';
+import { findProgram, launch, reservePort, tempDir } from '@aepkit/testkit';
 import { hasQuic } from '@aepkit/testkit/quic';
 import { needs } from '@aepkit/testkit/system';
 import { expect, it, onTestFinished } from 'vitest';
@@ -14,6 +14,8 @@ const READERS = [
   ['a person', [], () => true],
   ['an agent', ['CODEX_THREAD_ID=t'], ({ command }) => !command.includes('--state')],
 ];
+
+const hasPython = findProgram('python3') !== undefined;
 
 needs('sh');
 
@@ -183,11 +185,14 @@ it("the collector's README puts its stored and new Events on a page", async () =
 
 it.each([
   ['docs/kit/first-steps.md', ['server.mjs', 'agent.mjs', 'watch.mjs']],
-  ['docs/kit/process-events.md', ['save-failures.mjs', 'worker.mjs']],
+  [
+    'docs/kit/process-events.md',
+    ['save-failures.mjs', 'worker.mjs', 'retry.mjs', 'usage.mjs', 'worker.py'],
+  ],
   ['docs/kit/subscriptions.md', ['order.mjs', 'billing.mjs']],
 ])('the programs in %s print what the page shows', async (path, files) => {
   const page = await readPage(path);
-  const programs = codeBlocks(page, 'js');
+  const programs = [...codeBlocks(page, 'js'), ...codeBlocks(page, 'python')];
   const workspace = await createWorkspace();
   await mkdir(join(workspace.folder, 'node_modules'));
   await symlink(join(ROOT, 'packages'), join(workspace.folder, 'node_modules/@aepkit'));
@@ -195,7 +200,7 @@ it.each([
     await writeFile(join(workspace.folder, file), programs[index]);
   }
 
-  const steps = findSteps(page);
+  const steps = findSteps(page).filter(({ command }) => hasPython || !command.startsWith('python'));
   expect(steps).not.toEqual([]);
   await follow(steps, workspace);
 });

@@ -1,41 +1,47 @@
-import { type Principal, senderOf } from '@aepkit/access';
+import type { Principal } from '@aepkit/access';
 import { definePlugin, type Host, json } from '@aepkit/plugin';
-import { systemTimers, within } from '@aepkit/utils';
 import type { Context } from 'hono';
 
-import { STORE_TIMEOUT_MS } from '../../health.js';
 import { httpError } from '../../http-statuses.js';
 import { readObject, withLog } from '../store-routes.js';
-import type { Lag } from './places.js';
-import { parseName, parseSave, parseSelection } from './requests.js';
-import { Consumers, type MeasuredConsumer } from './service.js';
+import { Listing } from './listing.js';
+import { parseListedName, parseName, parseOpen, parseReset, parseSave } from './requests.js';
+import { Consumers } from './service.js';
 
 const NOT_OFFERED =
   "this server's log can't keep a consumer's place. That takes a collector on files, PostgreSQL or JetStream";
+const ACCEPTED = 202;
 
-type Handler = (consumers: Consumers, c: Context, caller: Principal) => Promise<object>;
+interface Services {
+  readonly consumers: Consumers;
+  readonly listing: Listing;
+}
+
+type Handler = (services: Services, c: Context, caller: Principal) => Promise<Response>;
 
 const ROUTES: Readonly<Record<string, Handler>> = {
-  async GET(consumers, _c, caller) {
-    // Another consumer's filter could name sessions that a restricted token may not know of.
-    const isVisible = ({ token }: MeasuredConsumer): boolean =>
-      caller.only === undefined || token === senderOf(caller);
-    return { consumers: (await consumers.measure()).filter(isVisible).map(toListed) };
+  async GET({ listing }, _c, caller) {
+    return json({ consumers: await listing.describe(caller) });
   },
-  async POST(consumers, c, caller) {
+  async POST({ consumers }, c, caller) {
     const name = parseName(c.req.query('name'));
-    const { id, cursor } = await consumers.open(name, caller, parseSelection(await readObject(c)));
-    return { id, cursor };
+    const consumer = await consumers.open(name, caller, parseOpen(await readObject(c)));
+    // A standby asks all day, so this isn't a refusal, which would be logged and counted.
+    if (consumer === undefined) return json({ waiting: true }, ACCEPTED);
+    return json({ id: consumer.id, cursor: consumer.cursor });
   },
-  async PUT(consumers, c, caller) {
+  async PUT({ consumers }, c, caller) {
     const name = parseName(c.req.query('name'));
-    const { id, cursor } = await consumers.save(name, caller, parseSave(await readObject(c)));
-    return { id, cursor };
+    return json(await consumers.save(name, caller, parseSave(await readObject(c))));
   },
-  async DELETE(consumers, c, caller) {
-    const name = parseName(c.req.query('name'));
+  async PATCH({ consumers }, c, caller) {
+    const name = parseListedName(c.req.query('name'));
+    return json(await consumers.reset(name, caller, parseReset(await readObject(c))));
+  },
+  async DELETE({ consumers }, c, caller) {
+    const name = parseListedName(c.req.query('name'));
     await consumers.delete(name, caller);
-    return { deleted: name };
+    return json({ deleted: name });
   },
 };
 
@@ -43,37 +49,26 @@ const ROUTES: Readonly<Record<string, Handler>> = {
 export const consumersPlugin = definePlugin({
   name: 'consumers',
   setup(host) {
-    const { events: log } = host.store;
-    const consumers = log.names && log.findTime && new Consumers(log, log.names);
+    const services = createServices(host);
     for (const [method, handle] of Object.entries(ROUTES)) {
       const respond = async (c: Context, caller: Principal): Promise<Response> => {
-        if (consumers === undefined) throw httpError('not-offered', NOT_OFFERED);
-        const task = () => handle(consumers, c, caller);
-        return json(await withLog(host.logger, "reach the consumers' places", task));
+        if (services === undefined) throw httpError('not-offered', NOT_OFFERED);
+        const task = () => handle(services, c, caller);
+        return await withLog(host.logger, "reach the consumers' places", task);
       };
       host.route('/consumers', [method], 'observe', respond, { admitsRestricted: true });
     }
-    if (consumers !== undefined) addMetrics(host, consumers);
+    services?.listing.addMetrics(host);
   },
 });
 
-function toListed({ name, token, filter, prefixes, lagSeconds, hasGap, seenAt }: MeasuredConsumer) {
-  const lastSeen = new Date(seenAt).toISOString();
-  return { name, token, filter, prefixes, lagSeconds, hasGap, lastSeen };
-}
-
-function addMetrics(host: Host, consumers: Consumers): void {
-  const addGauge = (name: string, member: keyof Lag, help: string): void => {
-    const read = async () => {
-      const all = await within(systemTimers, STORE_TIMEOUT_MS, consumers.measure());
-      return all && Object.fromEntries(all.map((each) => [each.name, Number(each[member])]));
-    };
-    host.metric({ name, help, label: 'consumer', read });
-  };
-  addGauge(
-    'aep_consumer_lag_seconds',
-    'lagSeconds',
-    "How long ago the first Event after a named consumer's place arrived.",
-  );
-  addGauge('aep_consumer_gap', 'hasGap', "1 if Events after a named consumer's place are gone.");
+function createServices({ store: { events: log }, logger }: Host): Services | undefined {
+  if (log.names === undefined || log.findTime === undefined) return undefined;
+  const consumers = new Consumers(log, log.names, (error) => {
+    logger.error(
+      { err: error },
+      "cannot save the consumers' places. They read on, and may repeat Events",
+    );
+  });
+  return { consumers, listing: new Listing(log, consumers.registry) };
 }

@@ -1,14 +1,14 @@
-// A consumer's place is a cursor, which is empty until the consumer has saved one.
-import { addToChecksum, type Checksum, EMPTY_CHECKSUM } from '@aepkit/client/internal';
-import { attributesOf } from '@aepkit/envelope/internal';
+// A consumer's place is a cursor.
 import type { LogOffset, ResolvedCursor } from '@aepkit/hub';
-import { isEvicted, resolveCursor, toCheckpoint } from '@aepkit/hub/internal';
+import {
+  findFirst,
+  isNextEvicted,
+  readSelected,
+  resolveCursor,
+  type Selection,
+  toCheckpoint,
+} from '@aepkit/hub/internal';
 import type { ReadableLog } from '@aepkit/plugin';
-
-import { httpError } from '../../http-statuses.js';
-
-/** A consumer gets a cursor every few seconds, so its last Event is never this far past one. */
-const MAX_SEARCHED_EVENTS = 1_000_000;
 
 export interface Place {
   readonly cursor: string;
@@ -22,71 +22,32 @@ export interface Lag {
   readonly hasGap: boolean;
 }
 
-/** What a consumer has handled since its cursor. */
-export interface Handled extends Checksum {
-  /** Whether its subscription has an Event. */
-  readonly matches: (event: Attributes) => Promise<boolean>;
-}
-
-type Attributes = ReturnType<typeof attributesOf>;
-
 /**
- * Returns the place after the Events that a consumer has handled since `cursor`. If there's a gap,
- * or the log has others there, as after a restore, it stays at the cursor: that repeats Events, but
- * skips none.
- *
- * @throws RouteError if the cursor isn't one of this log
+ * Returns a place before every stored Event that has arrived since a time, in Unix milliseconds.
+ * Being a real place, it's told of any deletion from now on.
  */
-export async function findPlace(
+export async function findStart(log: ReadableLog, since: number | 'now' = 0): Promise<Place> {
+  await log.shared?.sync();
+  const cursor = log.cursor();
+  const end = log.offset();
+  if (since === 'now') return { cursor, offset: end };
+  const oldest = ((await findFirst(log, end))?.offset ?? end + 1) - 1;
+  const offset = Math.max(oldest, since > 0 ? ((await log.findOffset?.(since)) ?? 0) : 0);
+  return offset < end ? { cursor: toCheckpoint(cursor, offset), offset } : { cursor, offset: end };
+}
+
+/** Returns when the first selected Event between a cursor and a later place arrived, if any. */
+export async function findSkipped(
   log: ReadableLog,
+  selection: Selection,
   cursor: string,
-  handled: Handled | undefined,
-): Promise<Place> {
-  // The consumer may have read its last Event from another replica.
-  if (handled !== undefined) await log.shared?.sync();
-  const start = await resolveCursor(log, cursor);
-  if (start === undefined) throw httpError('invalid-request', "the cursor isn't one of this log");
-  if (handled === undefined || start.hasGap) return { cursor, offset: start.offset };
-  const end = log.cursor();
-  const offset = await findEnd(readMatching(log, start.offset, handled), handled);
-  return offset === undefined
-    ? { cursor, offset: start.offset }
-    : { cursor: toCheckpoint(end, offset), offset };
-}
-
-/** Returns the offset after the handled Events, if the log has them. */
-async function findEnd(
-  events: ReturnType<typeof readMatching>,
-  handled: Checksum,
-): Promise<LogOffset | undefined> {
-  let sum = EMPTY_CHECKSUM;
-  let end: LogOffset | undefined;
-  for await (const { event, offset } of events) {
-    sum = addToChecksum(sum, event);
-    // The second sum fits if all of the consumer's commands and acks were resends.
-    if (sum.all === handled.all || sum.all === handled.withoutControl) end = offset;
-    if (sum.count >= handled.count) break;
+  { offset: upTo }: Place,
+): Promise<number | undefined> {
+  const after = (await resolveCursor(log, cursor))?.offset ?? 0;
+  for await (const { offset = upTo } of readSelected(log, selection, after, upTo)) {
+    return await log.findTime?.(offset - 1);
   }
-  return end;
-}
-
-/** Reads up to the log's present end, and stops at an Event that's gone. */
-async function* readMatching(log: ReadableLog, after: LogOffset, { matches }: Handled) {
-  const chunks = log.replay({ type: 'offset', offset: after }, log.offset());
-  let searched = 0;
-  try {
-    for await (const chunk of chunks) {
-      for (const step of chunk) {
-        if (step.type !== 'event') continue;
-        const event = attributesOf(step.wire);
-        if (await matches(event)) yield { event, offset: step.offset };
-      }
-      searched += chunk.length;
-      if (searched > MAX_SEARCHED_EVENTS) return;
-    }
-  } catch (error) {
-    if (!isEvicted(error)) throw error;
-  }
+  return undefined;
 }
 
 /** Returns whether a saved cursor is further on than a place. One that a restore undid isn't. */
@@ -108,14 +69,5 @@ async function isMissing(log: ReadableLog, { offset, hasGap }: ResolvedCursor): 
   // On a quiet log, the place of a consumer that has had every Event expires too.
   if (offset >= log.offset()) return false;
   if (hasGap || (await log.findLoss(offset)) !== undefined) return true;
-  const chunks = log.replay({ type: 'offset', offset }, log.offset())[Symbol.asyncIterator]();
-  try {
-    await chunks.next();
-    return false;
-  } catch (error) {
-    if (isEvicted(error)) return true;
-    throw error;
-  } finally {
-    await chunks.return?.();
-  }
+  return await isNextEvicted(log, offset);
 }

@@ -1,79 +1,143 @@
-import { createId } from '@aepkit/envelope';
 import type { Names } from '@aepkit/hub';
+import { systemTimers, within } from '@aepkit/utils';
 
 import { httpError } from '../../http-statuses.js';
+import type { Hold } from './hold.js';
 
-/** Each one is a value of a metric's label. */
-const MAX_CONSUMERS = 1000;
-/** A program that makes up a name for each run must not use up everyone's. */
-const MAX_PER_TOKEN = 100;
 /** Leaves the log's other names to other features. */
 const PREFIX = 'consumer ';
 /** Only processes that share a name contend for it. */
 const MAX_ATTEMPTS = 20;
+/** A database without its standby doesn't fail a write, but never finishes it. */
+const WRITE_TIMEOUT_MS = 1500;
 
 /** What's stored under a consumer's name. */
-export interface Consumer {
-  /** Tells it from a deleted consumer of the same name, whose process may still be running. */
+export interface Consumer extends Hold {
+  /** Changes if it's reset, or deleted and created again, which voids the saves from before. */
   readonly id: string;
   /** The name of the token that it belongs to. */
   readonly token: string;
   /** In normal form. */
   readonly filter: string;
   readonly prefixes?: readonly string[] | undefined;
+  /** Empty in one that an earlier version has created, until it's opened. */
   readonly cursor: string;
-  /** In Unix milliseconds. */
-  readonly seenAt: number;
 }
 
-type Change<Next> = (stored: Consumer | undefined) => Next | Promise<Next>;
+export interface Updated {
+  readonly consumer: Consumer;
+  /** Whether the log has its place. */
+  readonly isSaved: boolean;
+}
+
+/** A change that the log couldn't take. It counts for as long as the log has the text `base`. */
+interface Unwritten {
+  readonly base: string;
+  readonly consumer: Consumer;
+}
+
+/** Calls `attempt` until it has no conflict with another writer, and so returns something. */
+export async function retryConflicts<T>(attempt: () => Promise<T | undefined>): Promise<T> {
+  for (let count = 0; count < MAX_ATTEMPTS; count += 1) {
+    const result = await attempt();
+    if (result !== undefined) return result;
+  }
+  const message = 'too many processes change this name at once. Try again';
+  throw httpError('overloaded', message, { 'retry-after': '1' });
+}
 
 /** The named consumers of a log, which all of its replicas share. */
 export class Registry {
   readonly #names: Names;
+  readonly #onOutage: (error: unknown) => void;
+  readonly #unwritten = new Map<string, Unwritten>();
+  #isFailing = false;
 
-  constructor(names: Names) {
+  /** @param onOutage called when writes start to fail */
+  constructor(names: Names, onOutage: (error: unknown) => void) {
     this.#names = names;
+    this.#onOutage = onOutage;
   }
 
-  /** Sorted by name. */
-  async list(): Promise<(Consumer & { readonly name: string })[]> {
-    return [...(await this.#names.list())]
-      .filter(([key]) => key.startsWith(PREFIX))
-      .map(([key, text]) => ({ ...(JSON.parse(text) as Consumer), name: key.slice(PREFIX.length) }))
-      .sort((a, b) => a.name.localeCompare(b.name, 'en', { numeric: true }));
+  async list(): Promise<Map<string, Consumer>> {
+    const consumers = new Map<string, Consumer>();
+    for (const [name, text] of await this.#names.list()) {
+      const key = name.slice(PREFIX.length);
+      if (name.startsWith(PREFIX)) consumers.set(key, this.#read(key, text));
+    }
+    return consumers;
+  }
+
+  async get(key: string): Promise<Consumer | undefined> {
+    const text = await this.#names.get(PREFIX + key);
+    return text === undefined ? undefined : this.#read(key, text);
+  }
+
+  /** Returns false if it exists. */
+  async create(key: string, consumer: Consumer): Promise<boolean> {
+    return await this.#names.compareAndSet(PREFIX + key, undefined, JSON.stringify(consumer));
+  }
+
+  /** Atomically replaces or deletes a consumer in the log. `change` may run again. */
+  async write(
+    key: string,
+    change: (stored: Consumer | undefined) => Consumer | undefined,
+  ): Promise<void> {
+    await retryConflicts(async () => {
+      const text = await this.#names.get(PREFIX + key);
+      const next = change(text === undefined ? undefined : this.#read(key, text));
+      const isSet = await this.#names.compareAndSet(
+        PREFIX + key,
+        text,
+        next && JSON.stringify(next),
+      );
+      return isSet || undefined;
+    });
+    this.#unwritten.delete(key);
   }
 
   /**
-   * Returns a consumer that starts with all that's stored, for {@link Registry.update} to save.
-   *
-   * @throws RouteError if there are too many
+   * Changes an existing consumer. If the log can't be written, this replica keeps the change in
+   * memory, so that a full disk doesn't stop readers. `change` may run again.
    */
-  async create(fields: Omit<Consumer, 'id' | 'cursor'>): Promise<Consumer> {
-    const all = await this.list();
-    const advice = 'Delete unused ones with aep consumers delete NAME';
-    if (all.length >= MAX_CONSUMERS) {
-      throw httpError('too-many-consumers', `the server has ${MAX_CONSUMERS} names. ${advice}`);
-    }
-    if (all.filter(({ token }) => token === fields.token).length >= MAX_PER_TOKEN) {
-      throw httpError('too-many-consumers', `the token has ${MAX_PER_TOKEN} names. ${advice}`);
-    }
-    return { id: createId(), cursor: '', ...fields };
+  async update(
+    key: string,
+    change: (stored: Consumer) => Consumer | Promise<Consumer>,
+  ): Promise<Updated | 'missing'> {
+    return await retryConflicts<Updated | 'missing'>(async () => {
+      const base = await this.#names.get(PREFIX + key);
+      if (base === undefined) return 'missing';
+      const unwritten = this.#unwritten.get(key);
+      const stored = this.#read(key, base);
+      const consumer = await change(stored);
+      const isWritten = consumer === stored ? undefined : await this.#tryWrite(key, base, consumer);
+      if (isWritten === true) {
+        this.#unwritten.delete(key);
+        return { consumer, isSaved: true };
+      }
+      if (isWritten === false || this.#unwritten.get(key) !== unwritten) return undefined;
+      if (consumer !== stored) this.#unwritten.set(key, { base, consumer });
+      return { consumer, isSaved: consumer.cursor === (JSON.parse(base) as Consumer).cursor };
+    });
   }
 
-  /** Atomically replaces a consumer, or with undefined, deletes it. `change` may run again. */
-  async update<Next extends Consumer | undefined>(
-    name: string,
-    change: Change<Next>,
-  ): Promise<Next> {
-    for (let attempt = 0; attempt < MAX_ATTEMPTS; attempt += 1) {
-      const text = await this.#names.get(PREFIX + name);
-      const next = await change(text === undefined ? undefined : (JSON.parse(text) as Consumer));
-      if (await this.#names.compareAndSet(PREFIX + name, text, next && JSON.stringify(next))) {
-        return next;
-      }
+  #read(key: string, text: string): Consumer {
+    const unwritten = this.#unwritten.get(key);
+    return unwritten?.base === text ? unwritten.consumer : (JSON.parse(text) as Consumer);
+  }
+
+  /** Returns false after a conflict, and undefined if the log has failed. */
+  async #tryWrite(key: string, base: string, next: Consumer): Promise<boolean | undefined> {
+    try {
+      const writing = this.#names.compareAndSet(PREFIX + key, base, JSON.stringify(next));
+      const isSet = await within(systemTimers, WRITE_TIMEOUT_MS, writing);
+      if (isSet === undefined) throw new Error(`a write has taken over ${WRITE_TIMEOUT_MS} ms`);
+      this.#isFailing = false;
+      return isSet;
+    } catch (error) {
+      if (!this.#isFailing) this.#onOutage(error);
+      this.#isFailing = true;
+      return undefined;
     }
-    const message = 'too many processes use this name at once. Try again';
-    throw httpError('overloaded', message, { 'retry-after': '1' });
   }
 }
