@@ -1,7 +1,8 @@
 import { memoryTransport } from '@aepkit/emitter';
 import { expect, it, vi } from 'vitest';
 
-import type { FrozenLog } from '../src/log.ts';
+import { type FrozenLog, tail } from '../src/log.ts';
+import type { FrozenConsumer } from '../src/stores/consumers.ts';
 import { type FrozenEmitter, openEmitter, openSpool } from '../src/stores/emitter.ts';
 import { fileLog } from '../src/stores/files.ts';
 import { type FrozenJsonl, tailLogs } from '../src/stores/jsonl.ts';
@@ -10,6 +11,17 @@ import { checkLog, findFrozen, thawHome } from './support.ts';
 it.each(findFrozen('files'))('opens the file log of %s', async (_, folder) => {
   const [home, frozen] = await thawHome<FrozenLog>(folder);
   await checkLog(fileLog(home), frozen);
+});
+
+it.each(findFrozen('consumers'))('continues the named consumers of %s', async (_, folder) => {
+  const [home, consumers] = await thawHome<FrozenConsumer[]>(folder);
+  // A hold that has only just been frozen is over too.
+  const { now } = Date;
+  using _now = vi.spyOn(Date, 'now').mockImplementation(() => now() + 60_000);
+  await using server = await fileLog(home).serve();
+  const read = ({ token, flags }: FrozenConsumer) =>
+    tail({ home, url: server.url, token }, [...flags, '--no-follow']);
+  expect(await Promise.all(consumers.map(read))).toEqual(consumers.map(({ unread }) => unread));
 });
 
 it.each(findFrozen('jsonl'))('continues in JSONL logs where %s has stopped', async (_, folder) => {

@@ -1,4 +1,4 @@
-// Appends the id of each failure to a file, for named-consumers.test.ts.
+// Appends the id of each failure, and its own, to a file, for named-consumers.test.ts.
 import { appendFile } from 'node:fs/promises';
 
 const [transport, url, token, file] = process.argv.slice(2);
@@ -13,5 +13,5 @@ function onStatus({ type, reason }) {
 
 const filter = { type: 'tool.failed' };
 for await (const { id } of client.subscribe({ name: 'failures', filter, onStatus })) {
-  await appendFile(file, `${id}\n`);
+  await appendFile(file, `${id} ${process.pid}\n`);
 }

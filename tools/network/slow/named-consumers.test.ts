@@ -1,15 +1,15 @@
-// Kills a named consumer and its collectors at random moments, while Events keep coming.
+// Three processes share a name. They and their collectors fail at random, while Events keep coming.
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { connect } from '@aepkit/client/http';
-import { buildWire, launchNode, reservePort, tempDir } from '@aepkit/testkit';
+import { buildWire, type Launched, launchNode, reservePort, tempDir } from '@aepkit/testkit';
 import { expect, it, onTestFinished, vi } from 'vitest';
 
 import { COLLECTOR, startCluster, token } from '../test/integration/cluster.js';
 
 const CONSUMER = join(import.meta.dirname, 'named-consumer.mjs');
-const ROUNDS = Number(process.env.FAULT_ROUNDS ?? 12);
+const ROUNDS = Number(process.env.FAULT_ROUNDS ?? 8);
 const FILTER = { type: 'tool.failed' };
 const PATIENT = { timeout: 120_000 };
 
@@ -36,28 +36,43 @@ it.each([
   ['files', startOnFiles],
   ['two replicas on PostgreSQL', () => startCluster('collector')],
   ['two replicas on JetStream', () => startCluster('JetStream collector')],
-])('a named consumer misses nothing on %s', { timeout: 600_000 }, async (_, startServers) => {
+])('they miss nothing on %s', { timeout: 900_000 }, async (_, startServers) => {
   const { url, faults } = await startServers();
   await using folder = await tempDir();
   const file = folder.file('handled');
-  const readHandled = () => readFileSync(file, { encoding: 'utf8', flag: 'a+' }).match(/.+/g) ?? [];
-  function startConsumer(round: number) {
-    const transport = round % 2 === 0 ? '@aepkit/client' : '@aepkit/client/http';
+  const readLines = () =>
+    readFileSync(file, { encoding: 'utf8', flag: 'a+' }).match(/.+(?=\n)/g) ?? [];
+  const readHandled = () => readLines().map((line) => line.split(' ')[0]);
+  const workers = new Map<number, Launched>();
+  function startWorker(): Launched {
+    const transport = Math.random() < 0.5 ? '@aepkit/client' : '@aepkit/client/http';
     const program = launchNode(CONSUMER, { args: [transport, url, token, file] });
     onTestFinished(async () => void (await program.stop('SIGKILL')));
+    workers.set(program.pid, program);
     return program;
   }
 
-  const readPlace = () =>
-    vi.waitFor(async () => {
-      const response = await fetch(`${url}/consumers?name=failures`, {
-        method: 'POST',
-        headers: { authorization: `Bearer ${token}` },
-        body: JSON.stringify({ filter: FILTER }),
-      });
-      expect(response.status).toBe(200);
-      return ((await response.json()) as { cursor: string }).cursor;
+  /** Waits until a process has handled some Events in a row, and returns its id. */
+  async function findHolder(except?: number): Promise<number> {
+    const before = readLines().length;
+    const count = 20 + Math.floor(Math.random() * 200);
+    return await vi.waitFor(() => {
+      const pids = readLines()
+        .slice(before)
+        .slice(-count)
+        .map((line) => Number(line.split(' ')[1]));
+      expect(pids).toEqual(Array(count).fill(pids[0]));
+      expect(pids[0]).not.toBe(except);
+      return pids[0]!;
     }, PATIENT);
+  }
+
+  async function replace(pid: number, signal: NodeJS.Signals): Promise<void> {
+    const { code, stderr } = await workers.get(pid)!.stop(signal);
+    expect(code, stderr).toBe(signal === 'SIGTERM' ? 0 : null);
+    workers.delete(pid);
+    startWorker();
+  }
 
   const sent: string[] = [];
   const stopSending = new AbortController();
@@ -74,28 +89,36 @@ it.each([
   }
   const sending = send();
 
+  for (const _ of 'abc') startWorker();
+
   const serverFaults = Object.values<() => Promise<void>>(faults);
   for (let round = 0; round < ROUNDS; round += 1) {
-    const place = await readPlace();
-    const consumer = startConsumer(round);
-    await expect.poll(readPlace, PATIENT).not.toBe(place);
-    const goal = readHandled().length + 1 + Math.floor(Math.random() * 300);
-    await expect.poll(() => readHandled().length, PATIENT).toBeGreaterThan(goal);
+    const holder = await findHolder();
     const fault = serverFaults[round % serverFaults.length]!();
     if (Math.random() < 0.5) await fault;
-    expect((await consumer.stop('SIGKILL')).signal, consumer.stderr()).toBe('SIGKILL');
+    if (round % 2 === 0) await replace(holder, 'SIGKILL');
+    else process.kill(holder, 'SIGSTOP');
     await fault;
+    await findHolder(holder);
+    if (round % 2 === 1) process.kill(holder, 'SIGCONT');
   }
+
+  // Once the repeats of the last fault are over, clean handovers add none.
+  const newest = sent.at(-1);
+  await expect.poll(() => readHandled().includes(newest), PATIENT).toBe(true);
+  const { length: settled } = readHandled();
+  for (const _ of 'abcd') await replace(await findHolder(), 'SIGTERM');
   stopSending.abort();
   await sending;
 
-  const last = startConsumer(0);
   function countMissing(): number {
     const handled = new Set(readHandled());
     return sent.filter((id) => !handled.has(id)).length;
   }
   await expect.poll(countMissing, PATIENT).toBe(0);
-  expect(await last.stop()).toMatchObject({ code: 0 });
+  const later = readHandled().slice(settled);
+  expect(later.length - new Set(later).size).toBe(0);
+  for (const worker of workers.values()) expect([0, null]).toContain((await worker.stop()).code);
   const rest = sender.subscribe({ name: 'failures', filter: FILTER, live: false });
   expect(await Array.fromAsync(rest)).toEqual([]);
 });

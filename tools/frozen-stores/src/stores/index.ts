@@ -1,5 +1,6 @@
 import type { Filled } from '../frozen-files.ts';
 import type { Home } from '../home.ts';
+import { fillConsumers } from './consumers.ts';
 import { fillEmitter } from './emitter.ts';
 import { fillFiles } from './files.ts';
 import { fillHooks } from './hooks.ts';
@@ -13,6 +14,7 @@ import { fillSpans } from './spans.ts';
 type Fill = (home: Home) => Promise<Filled>;
 
 export const STORES: ReadonlyMap<string, Fill> = new Map<string, Fill>([
+  ['consumers', fillConsumers],
   ['files', fillFiles],
   ['postgres', fillPostgres],
   ['jetstream', fillJetStream],
