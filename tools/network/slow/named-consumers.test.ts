@@ -48,7 +48,7 @@ it.each([
     const transport = Math.random() < 0.5 ? '@aepkit/client' : '@aepkit/client/http';
     const program = launchNode(CONSUMER, { args: [transport, url, token, file] });
     onTestFinished(async () => void (await program.stop('SIGKILL')));
-    workers.set(program.pid, program);
+    workers.set(program.child.pid!, program);
     return program;
   }
 

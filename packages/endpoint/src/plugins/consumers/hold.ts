@@ -22,6 +22,10 @@ export function isHeld({ holdMs = 0, seenAt }: Hold): boolean {
   return isRecent(seenAt, holdMs);
 }
 
+export function secondsLeft({ holdMs = 0, seenAt }: Hold): number {
+  return Math.ceil((seenAt + holdMs - Date.now()) / 1000);
+}
+
 export function listStandbys({ standbys = [] }: Hold): Standby[] {
   return standbys.filter(([, seenAt]) => isRecent(seenAt, STANDBY_EXPIRY_MS));
 }

@@ -6,7 +6,7 @@ import type { ReadableLog } from '@aepkit/plugin';
 import { BoundedMap, succeeds } from '@aepkit/utils';
 
 import { httpError } from '../../http-statuses.js';
-import { addStandby, isHeld, renew, take } from './hold.js';
+import { addStandby, isHeld, renew, secondsLeft, take } from './hold.js';
 import { PlaceSearch, toPlace } from './place-search.js';
 import { findSkipped, findStart, isAhead, type Place } from './places.js';
 import { Quota } from './quota.js';
@@ -61,7 +61,7 @@ export class Consumers {
         return { ...take(stored, holder, holdMs), cursor };
       }
       if (wait && holder !== undefined) return addStandby(stored, holder);
-      const advice = 'Try again once it has ended, or use another name';
+      const advice = `If that has crashed, the name is free in ${secondsLeft(stored)} s`;
       throw httpError('name-held', `another process holds the name ${name}. ${advice}`);
     });
     if (result !== 'missing') {
