@@ -1,8 +1,8 @@
 import { type Capture, CAPTURES } from '@aepkit/envelope';
-import { isCapture, normalizePrefix } from '@aepkit/envelope/internal';
+import { isCapture, isExplicitPrefix } from '@aepkit/envelope/internal';
 import { defined, isInstance } from '@aepkit/utils';
 
-import { isGrantablePrefix, PREFIX_RULE } from './granted-prefix.js';
+import { isGrantablePrefix } from './granted-prefix.js';
 import { type Principal, SCOPES } from './principal.js';
 import { isScopeList } from './tokens.js';
 
@@ -45,8 +45,11 @@ const NAME = /^[^/\p{Cc}\p{Cs}]{1,256}$/u;
 export const isUserName = (name: unknown): boolean =>
   typeof name === 'string' ? NAME.test(name) : Number.isSafeInteger(name);
 
+/** With an empty id, `${org}/${id}` would grant the whole organization. */
 const isPrefix = (prefix: unknown): boolean =>
-  typeof prefix === 'string' ? isGrantablePrefix(prefix) : Number.isSafeInteger(prefix);
+  typeof prefix === 'string'
+    ? isGrantablePrefix(prefix) && !isExplicitPrefix(prefix)
+    : Number.isSafeInteger(prefix);
 
 const MEMBERS: Record<keyof User, readonly [(value: unknown) => boolean, expected: string]> = {
   name: [
@@ -58,7 +61,7 @@ const MEMBERS: Record<keyof User, readonly [(value: unknown) => boolean, expecte
     (value) =>
       value === 'all' ||
       (Array.isArray(value) && value.length <= MAX_PREFIXES && Array.from(value).every(isPrefix)),
-    `'all', or a list of up to ${MAX_PREFIXES} prefixes, each of ${PREFIX_RULE}`,
+    `'all', or a list of up to ${MAX_PREFIXES} prefixes that aren't empty, and neither start nor end with a slash`,
   ],
   ceiling: [(value) => value === undefined || isCapture(value), `one of ${CAPTURES.join(', ')}`],
   expires: [
@@ -89,10 +92,7 @@ export function toPrincipal(user: User): Principal {
     scopes: new Set(scopes),
     authenticated: true,
     ceiling,
-    only:
-      sessions === 'all'
-        ? undefined
-        : { sessionPrefixes: sessions.map(String).map(normalizePrefix) },
+    only: sessions === 'all' ? undefined : { sessionPrefixes: sessions.map(String) },
     loginExpiresAt: expires?.getTime() ?? Infinity,
   });
 }

@@ -4,7 +4,6 @@ import { withResolvers } from '@aepkit/utils';
 import { expect, it, vi } from 'vitest';
 
 import { type Login, LoginAccess, type LoginAccessOptions, type User } from '../src/index.js';
-import { toPrincipal } from '../src/user.js';
 
 const KIM: User = { name: 'kim', scopes: ['observe'], sessions: ['kim'] };
 
@@ -43,8 +42,7 @@ it.each([
   ['sessions', { sessions: 'kim' }],
   ['sessions', { sessions: [''] }],
   ['sessions', { sessions: [undefined] }],
-  ['sessions', { sessions: ['kim//'] }],
-  ['sessions', { sessions: ['/'] }],
+  ['sessions', { sessions: ['kim/'] }],
   ['name', { name: undefined }],
   ['name', { name: 'kim/chat' }],
   ['name', { name: 'kim\0' }],
@@ -162,9 +160,4 @@ it("a flood of logouts doesn't undo an earlier one", async () => {
   access.logout('kim');
   for (let id = 0; id < 10_000; id++) access.logout(id);
   expect(access.isRevoked(principal)).toBe(true);
-});
-
-it("a user's prefix means the same with a final slash", () => {
-  const { only } = toPrincipal({ name: 'kim', scopes: [], sessions: ['kim/', 7] });
-  expect(only).toEqual({ sessionPrefixes: ['kim', '7'] });
 });
