@@ -21,6 +21,9 @@ groups:
         expr: rate(aep_rejected_requests_total{status=~"400|409"}[5m]) > 0
       - alert: TokenRefused # missing, unknown or expired
         expr: rate(aep_rejected_requests_total{status="401"}[5m]) > 0
+      - alert: TokenThrottled # the label token says whose --rate to raise
+        expr: rate(aep_token_refusals_total{status="429"}[5m]) > 0
+        for: 10m
       - alert: ConsumerBehind # or it has stopped
         expr: aep_consumer_lag_seconds > 300
       - alert: ConsumerMissedEvents # they were deleted before it got them

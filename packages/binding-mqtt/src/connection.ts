@@ -75,7 +75,7 @@ export async function serveSocket(socket: Socket, context: ServerContext): Promi
     const error = new RouteError(400, 'invalid-request', message, {
       members: { code: 'invalid-topic' },
     });
-    context.backend.reject('mqtt', error);
+    connection.reject(error);
   });
   broker.on('ping', () => connection.packetEnded());
 
@@ -138,7 +138,7 @@ class MqttConnection {
     this.#packetBytes += length;
     if (this.#packets.destroyed) return;
     if (this.#packetBytes > this.#maxBytes + SLACK_BYTES) {
-      this.#reject(new RouteError(413, 'too-large', 'the packet is too large'));
+      this.reject(new RouteError(413, 'too-large', 'the packet is too large'));
       this.#packets.destroy();
     } else if (this.#chargeBudget(length)) {
       this.#chargedBytes += length;
@@ -157,11 +157,17 @@ class MqttConnection {
     this.#request = connectionInfo(details);
     try {
       const caller = await backend.admit(this.#request);
-      if (this.#packets.destroyed || !callers.take(caller.sender)) return SERVER_UNAVAILABLE;
+      if (this.#packets.destroyed) return SERVER_UNAVAILABLE;
+      if (!callers.take(caller.sender)) {
+        const members = { code: 'too-many-connections' };
+        const error = new RouteError(503, 'limit-exceeded', 'too many connections', { members });
+        backend.reject('mqtt', error, caller);
+        return SERVER_UNAVAILABLE;
+      }
       this.#packets.on('close', () => callers.release(caller.sender));
       this.#caller = caller;
     } catch (error) {
-      return isTemporaryStatus(this.#reject(error).status) ? SERVER_UNAVAILABLE : NOT_AUTHORIZED;
+      return isTemporaryStatus(this.reject(error).status) ? SERVER_UNAVAILABLE : NOT_AUTHORIZED;
     }
     this.#maxBytes = maxMessageBytes(backend);
     return undefined;
@@ -184,7 +190,7 @@ class MqttConnection {
       // The client will resend the rejected message, and later ones must not overtake it.
       if (this.#hasFailed) throw new Error('an earlier message was rejected');
       await this.#ingest(topic, message).catch(async (error: unknown) => {
-        const rejection = this.#reject(error);
+        const rejection = this.reject(error);
         const isRetryable = rejection.status === 401 || isTemporaryStatus(rejection.status);
         this.#hasFailed ||= isRetryable;
         await this.#outbox.sendError(rejection);
@@ -201,7 +207,7 @@ class MqttConnection {
       else await this.#streamChanges(() => this.#openStream(topic));
       return true;
     } catch (error) {
-      await this.#outbox.sendError(this.#reject(error));
+      await this.#outbox.sendError(this.reject(error));
       return false;
     }
   }
@@ -222,7 +228,7 @@ class MqttConnection {
   #chargeBudget(bytes: number): boolean {
     if (this.#caller === undefined) return false;
     if (this.#caller.reserve(bytes)) return true;
-    if (!this.#hasFailed) this.#reject(new RouteError(503, 'overloaded', 'too much is pending'));
+    if (!this.#hasFailed) this.reject(new RouteError(503, 'overloaded', 'too much is pending'));
     this.#hasFailed = true;
     this.#packets.destroy();
     return false;
@@ -263,7 +269,7 @@ class MqttConnection {
     }
   }
 
-  #reject(error: unknown): RouteError {
+  reject(error: unknown): RouteError {
     return this.#context.backend.reject('mqtt', error, this.#caller);
   }
 }

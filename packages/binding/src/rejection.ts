@@ -25,9 +25,9 @@ const ACCESS_STATUSES: readonly number[] = [401, 403, 421];
  */
 export function toStreamError(error: unknown): unknown {
   if (!(error instanceof RouteError)) return error;
-  const { status, code, message, members, caller } = error;
+  const { status, code, message, members, caller, knownCaller } = error;
   const recode = (newCode: string, headers = error.headers): RouteError =>
-    new RouteError(status, newCode, message, { headers, members, caller });
+    new RouteError(status, newCode, message, { headers, members, caller, knownCaller });
   if (ACCESS_STATUSES.includes(status)) {
     // A refused upgrade writes header names as given, so use the usual spelling.
     const { 'www-authenticate': challenge, ...others } = error.headers;

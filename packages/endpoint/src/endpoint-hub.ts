@@ -6,10 +6,12 @@ import { type EventLog, Hub, HubError, type IngestReceipt, type Ingress } from '
 import { toBatch } from '@aepkit/hub/internal';
 import type { Ignored, Logger } from '@aepkit/plugin';
 import { hubOptions } from '@aepkit/server/internal/wiring';
+import { RouteError } from '@aepkit/utils/http';
 
 import type { EndpointAccess } from './endpoint-access.js';
 import { describeStoreError } from './errors.js';
 import type { Watermarks } from './limits.js';
+import { Refusals } from './refusals.js';
 import type { ReloadedValues } from './reloaded-settings.js';
 
 /** A resend has the same values, even if the original was redacted before it was stored. */
@@ -62,6 +64,7 @@ export class EndpointHub extends Hub {
     500: 0,
     503: 0,
   };
+  readonly refusals: Refusals;
   readonly #deps: EndpointHubOptions;
   #isCheckingDuplicate = false;
   #failedAt = -Infinity;
@@ -80,6 +83,7 @@ export class EndpointHub extends Hub {
       shutdownTimeoutMs: values['shutdown-ms'],
     });
     this.#deps = options;
+    this.refusals = new Refusals(options.logger);
   }
 
   /** Why the endpoint isn't ready for Events, if it isn't. */
@@ -114,6 +118,7 @@ export class EndpointHub extends Hub {
     } catch (error) {
       this.rejectedEvents += events.length;
       if (error instanceof HubError && error.isLogFailure) this.#recordFailure(error);
+      if (from.via === 'connection') this.#recordPause(error, from.principal);
       throw error;
     }
   }
@@ -152,6 +157,14 @@ export class EndpointHub extends Hub {
     if (problem !== undefined) {
       throw new HubError(this.#deps.phase() === 'stopping' ? 'closing' : 'overloaded', problem);
     }
+  }
+
+  /** A duplex connection waits and retries, so its binding has no rejection to report. */
+  #recordPause(error: unknown, principal: Principal): void {
+    if (!(error instanceof HubError && error.code === 'overloaded')) return;
+    const { status, code } = error.cause instanceof RouteError ? error.cause : error;
+    const pause = { status, error: code, code: 'paused', detail: error.detail };
+    this.refusals.add('websocket', { ...pause, caller: principal.name }, principal);
   }
 
   #recordFailure(error: HubError): void {

@@ -34,6 +34,17 @@ const PARSER_ERRORS: Readonly<
   ERR_HTTP_REQUEST_TIMEOUT: [408, 'timeout', 'the request took too long'],
 };
 
+const ERROR_CODE = Symbol('errorCode');
+
+interface FailedRequest {
+  [ERROR_CODE]?: string;
+}
+
+/** Returns the code of the error that a request's route has thrown, if any. */
+export function errorCodeOf(incoming: object): string | undefined {
+  return (incoming as FailedRequest)[ERROR_CODE];
+}
+
 /** Creates an error whose message is sent to the client. */
 export function httpError(
   code: keyof typeof STATUSES,
@@ -60,8 +71,10 @@ export type ErrorMapper = (error: unknown) => RouteError | undefined;
  */
 export function createApp(mapError?: ErrorMapper, onError?: (error: unknown) => void): Hono {
   const app = new Hono();
-  app.onError((error) => {
+  app.onError((error, c) => {
     const { status, code, message, headers, members } = toRouteError(error, mapError);
+    const request = (c.env as { incoming?: FailedRequest } | undefined)?.incoming;
+    if (request !== undefined) request[ERROR_CODE] = code;
     if (status === 500) onError?.(error);
     return json({ error: code, detail: message, ...members }, status, headers);
   });
@@ -85,7 +98,7 @@ const mapKnownError: ErrorMapper = (error) => {
       error.status,
       error.status === 401 ? 'unauthorized' : error.code,
       error.message,
-      { headers, members: { code: error.code } },
+      { headers, members: { code: error.code }, knownCaller: error.caller },
     );
   }
   if (error instanceof EnvelopeError) {

@@ -130,7 +130,7 @@ const OVERFLOW: Details = {
   remedy: 'Fix the other findings about this sender first.',
 };
 
-function pathOf({ url = '' }: IncomingMessage): string {
+export function pathOf({ url = '' }: IncomingMessage): string {
   return url.replace(/\?.*/s, '');
 }
 

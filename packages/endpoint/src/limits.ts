@@ -58,7 +58,7 @@ export class RateLimits {
   /** @throws RouteError `rate-limited` if the bucket is empty */
   countRequest(principal: Principal): void {
     const retryAfterSeconds = this.#charge(principal, { cost: 1, minBalance: 1 });
-    if (retryAfterSeconds > 0) throw rateLimited(retryAfterSeconds);
+    if (retryAfterSeconds > 0) throw namingCaller(rateLimited(retryAfterSeconds), principal);
   }
 
   /** @throws RouteError `rate-limited`, or HubError `overloaded` to pause a duplex connection */
@@ -71,9 +71,10 @@ export class RateLimits {
       minBalance: 0,
     });
     if (retryAfterSeconds > 0) {
+      const cause = rateLimited(retryAfterSeconds);
       throw isRequest
-        ? rateLimited(retryAfterSeconds)
-        : new HubError('overloaded', 'this token has exceeded its rate limit');
+        ? cause
+        : new HubError('overloaded', 'this token has exceeded its rate limit', { cause });
     }
   }
 
@@ -95,6 +96,17 @@ export class RateLimits {
     this.#buckets.set(tokenId, { balance: balance - cost, updatedAt: now });
     return 0;
   }
+}
+
+/** Returns the name of the configured token that a caller uses, or that signed its browser in. */
+export function tokenNameOf({ tokenId }: Principal): string | undefined {
+  return tokenId?.split('#', 1)[0];
+}
+
+/** For an error that precedes admission, when the binding doesn't know the caller yet. */
+export function namingCaller(error: RouteError, principal: Principal): RouteError {
+  error.knownCaller = tokenNameOf(principal);
+  return error;
 }
 
 function rateLimited(retryAfterSeconds: number): RouteError {

@@ -55,6 +55,13 @@ export class Metrics {
     // Each scrape builds fresh metrics, so `inc` sets their value. Only the histogram persists.
     const registry = new Registry();
     registry.registerMetric(this.#latency);
+    const refusals = new Counter({
+      name: 'aep_token_refusals_total',
+      help: 'Requests, messages and batches of a known token that were refused or had to wait.',
+      labelNames: ['token', 'status'],
+      registers: [registry],
+    });
+    for (const { labels, count } of this.#hub.refusals.list()) refusals.inc(labels, count);
     // They're read together, so that the waits for a store that hangs don't add up.
     const readings = await Promise.allSettled(this.#metrics.map(async (metric) => metric.read()));
     for (const [index, { name, help, label }] of this.#metrics.entries()) {

@@ -178,7 +178,7 @@ it('an endpoint is not ready after a commit has failed', async () => {
   await server.until(/cannot store Events/);
 });
 
-it('metrics count what happened, name no token or session, and have a scope that reads nothing else', async () => {
+it('metrics count what happened, name only refused tokens, and have a scope that reads nothing else', async () => {
   await using server = await serve([
     line('scraper', 'metrics'),
     line('worker', 'emit'),
@@ -215,7 +215,9 @@ it('metrics count what happened, name no token or session, and have a scope that
       expect.stringMatching(/^aep_disk_free_bytes [1-9]/),
     ]),
   );
-  expect(text).not.toMatch(/private|scraper|worker|reader/);
+  expect(text.replaceAll(/^aep_token_refusals_total.*/gm, '')).not.toMatch(
+    /private|scraper|worker|reader/,
+  );
 });
 
 it('new TLS files count when both have changed, and open connections continue', async () => {

@@ -33,9 +33,10 @@ function fromHub(error: HubError): RouteError {
 }
 
 function fromAccess({ status, code, message, wwwAuthenticate, caller }: AccessError): RouteError {
+  const options = { members: { code }, caller, knownCaller: caller };
   if (status === 401) {
     const headers = defined({ 'www-authenticate': wwwAuthenticate });
-    return new RouteError(status, 'unauthorized', message, { headers, members: { code }, caller });
+    return new RouteError(status, 'unauthorized', message, { ...options, headers });
   }
-  return new RouteError(status, WIRE_CODES[code] ?? code, message, { members: { code }, caller });
+  return new RouteError(status, WIRE_CODES[code] ?? code, message, options);
 }

@@ -41,7 +41,8 @@ export const DEFAULT_LOGGER: Logger = {
 /* eslint-enable no-console */
 
 export const WARN_INTERVAL_MS = 60_000;
-const MAX_KINDS = 1000;
+/** Several for each of 1,000 tokens, since a kind that's forgotten warns again at once. */
+const MAX_KINDS = 10_000;
 const MAX_SLOW_WARNINGS = 20;
 const SLOW_MESSAGES = {
   behind: 'a consumer has fallen behind, and is catching up from the store',
@@ -56,14 +57,14 @@ const SLOW_MESSAGES = {
  */
 export function rejectionLogger(logger: Logger): NonNullable<BackendOptions['onRejected']> {
   const kinds = new BoundedMap<{ readonly warnedAt: number; repeats: number }>(MAX_KINDS);
-  return (binding, { status, error, code, attribute, caller, cause }, principal) => {
+  return (binding, { status, error, code, attribute, caller, knownCaller, cause }, principal) => {
     const info = defined({ binding, status, error, code, attribute, caller });
     if (status === 500) {
       logger.error({ ...info, err: cause }, 'a request failed');
       return;
     }
     // A stranger can pick any address or attribute name, so those don't make a new kind.
-    const token = code === 'expired-token' ? caller : principal?.name;
+    const token = principal?.name ?? knownCaller;
     const key = [binding, status, error, code, token].join(' ');
     const now = performance.now();
     const lastWarning = kinds.get(key);

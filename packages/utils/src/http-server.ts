@@ -16,8 +16,10 @@ export interface RejectedRequest<Code extends string = string> {
   readonly attribute?: string;
   /** The message of the response, with any path cut off after the attribute. */
   readonly detail: string;
-  /** The name of the caller's token or, if it wasn't admitted, its address. */
+  /** The name of the caller's token or user or, if that's unknown, its address. */
   readonly caller?: string;
+  /** @internal That name, for a caller that's known but wasn't admitted. A stranger has none. */
+  readonly knownCaller?: string;
   /** The caller's program and address, such as `curl at 127.0.0.1`. */
   readonly origin?: string;
   /** The thrown error, if the status is 500 or higher. It's meant for the app's log. */
@@ -28,6 +30,7 @@ interface RouteErrorOptions extends ErrorOptions {
   readonly headers?: RouteError['headers'] | undefined;
   readonly members?: RouteError['members'] | undefined;
   readonly caller?: string | undefined;
+  readonly knownCaller?: string | undefined;
 }
 
 /** Throw this to send an error response. The client sees the message, with the code in `error`. */
@@ -40,18 +43,21 @@ export class RouteError<Code extends string = string> extends CodedError<Code> {
   readonly members: Readonly<Record<string, unknown>>;
   /** Who was refused, for the log. It's never sent. */
   caller: string | undefined;
+  /** @internal Set if that's a name, rather than an address that a stranger can choose. */
+  knownCaller: string | undefined;
 
   constructor(
     status: number,
     code: Code,
     message: string,
-    { headers = {}, members = {}, caller, cause }: RouteErrorOptions = {},
+    { headers = {}, members = {}, caller, knownCaller, cause }: RouteErrorOptions = {},
   ) {
     super(code, message, { cause });
     this.status = status;
     this.headers = headers;
     this.members = members;
     this.caller = caller;
+    this.knownCaller = knownCaller;
   }
 
   static override [Symbol.hasInstance](value: unknown): value is RouteError {
@@ -68,7 +74,7 @@ export class RouteError<Code extends string = string> extends CodedError<Code> {
    * thrown.
    */
   describe(cause: unknown): RejectedRequest<Code> {
-    const { status, code: error, members } = this;
+    const { status, code: error, members, knownCaller, caller = knownCaller } = this;
     // The rest of a path can name members of `data`, which are content.
     const path = ownString(members, 'path') ?? '';
     const attribute = /^\$\.([a-z\d]{1,20})(?!\w)/.exec(path)?.[1];
@@ -78,7 +84,7 @@ export class RouteError<Code extends string = string> extends CodedError<Code> {
       status,
       error,
       detail: start === path ? this.message : this.message.replaceAll(path, `${start}…`),
-      ...defined({ code: ownString(members, 'code'), attribute, caller: this.caller }),
+      ...defined({ code: ownString(members, 'code'), attribute, caller, knownCaller }),
       ...(status >= 500 ? { cause } : {}),
     };
   }
