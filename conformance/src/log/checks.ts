@@ -4,6 +4,7 @@ import { isCursor } from '@aepkit/binding/internal';
 import { parseEvent, type WireEvent } from '@aepkit/envelope';
 import { type CommittedBatch, createHub, type EventLog, type ResolvedCursor } from '@aepkit/hub';
 
+import { variant } from './samples.js';
 import { CLOCK_TOLERANCE_MS, type LogCheck, type LogTrial, sendAs } from './trial.js';
 
 const ALL = { type: 'all' } as const;
@@ -166,11 +167,17 @@ export const CHECKS: readonly LogCheck[] = [
     rule: 'Starting at a time skips nothing that has arrived since',
     async run(log, trial) {
       const time = Date.now() - CLOCK_TOLERANCE_MS;
-      await log.append(trial.events(0));
-      await log.append(trial.events(1));
-      const offset = (await log.findOffset?.(time)) ?? 0;
-      const from = { type: 'offset', offset, skipEvicted: true } as const;
-      deepStrictEqual(seqs(await trial.replay(log, from)), [0, 1]);
+      const dated = (seq: number, own: string) =>
+        log.append(trial.events(seq).map((wire) => variant(wire, { time: own })));
+      await dated(0, '2001-01-01T00:00:00Z');
+      await dated(1, '2101-01-01T00:00:00Z');
+      const check = async (each: EventLog): Promise<void> => {
+        const offset = (await each.findOffset?.(time)) ?? 0;
+        const from = { type: 'offset', offset, skipEvicted: true } as const;
+        deepStrictEqual(seqs(await trial.replay(each, from)), [0, 1]);
+      };
+      await check(log);
+      await check(await trial.revisit(log));
     },
   },
   {

@@ -144,6 +144,10 @@ export class Stream {
     return (await this.#fetch({ seq }))?.time;
   }
 
+  getMessage(seq: number): Promise<StoredMessage | undefined> {
+    return this.#fetch({ seq });
+  }
+
   getLatest(subject: Subject): Promise<StoredMessage | undefined> {
     return this.#fetch({ last_by_subj: `${this.#name}.log.${subject}` });
   }

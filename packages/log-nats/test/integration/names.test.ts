@@ -91,3 +91,17 @@ it('forgets the times of a stream that has been replaced', async () => {
   await appendAt(await stream.open(), 1, 2000);
   expect(await old.findTime(0)).toBe(2000);
 });
+
+it("starts at a time, even if the server's clock is behind the writer's", async () => {
+  const stream = createStream(nats);
+  const writer = await stream.open();
+  const start = Date.now() + 3_600_000;
+  const ends = [writer.offset()];
+  for (const [seq, seconds] of [0, 10, 9000].entries()) {
+    await appendAt(writer, seq, start + seconds * 1000);
+    ends.push(writer.offset());
+  }
+  const log = await stream.open();
+  const offsets = [0, 10, 15, 9005].map((seconds) => log.findOffset(start + seconds * 1000));
+  expect(await Promise.all(offsets)).toEqual(ends);
+});

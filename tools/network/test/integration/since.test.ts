@@ -8,7 +8,7 @@ import { buildWire } from '@aepkit/testkit';
 import { lines } from '@aepkit/testkit/commands';
 import { expect, it } from 'vitest';
 
-import { STATEMENT_TIMEOUT_MS } from '../../../../packages/log-postgres/src/database.js';
+import { CLOCK_MARGIN_MS } from '../../../../packages/log-nats/src/reader.js';
 import type { LogName } from '../model/history.js';
 import { AMPLE } from '../model/scenario.js';
 import { LOGS } from '../model/stores.js';
@@ -81,8 +81,8 @@ it.each(Object.keys(LOGS) as LogName[])(
     /** Returns how many Events are stored. */
     async function compare(): Promise<number> {
       const starts: number[] = [];
-      // With its own margin, PostgreSQL would skip nothing in so short a test.
-      const shift = name === 'PostgreSQL' ? STATEMENT_TIMEOUT_MS : 0;
+      // With its own margin, JetStream would skip nothing in so short a test.
+      const shift = name === 'JetStream' ? CLOCK_MARGIN_MS : 0;
       async function findOffset(time: number): Promise<number> {
         starts.push(await log.findOffset!(time + shift));
         return starts.at(-1)!;
