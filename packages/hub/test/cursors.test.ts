@@ -514,3 +514,16 @@ it('a time cursor replays nothing where replaying everything is turned off', asy
   await emit(hub, 'stored');
   expect((await subscribe(hub, { cursor: 'since:0' })).sessions()).toEqual([]);
 });
+
+it.each([
+  ['', 1],
+  ['since:0', 1],
+  ['since:1', 0],
+])('a first replay with the cursor "%s" is told of %i holes', async (cursor, count) => {
+  const findOffset = async (time: number) => time;
+  const hasHole = async (after: number) => after < 1;
+  const hub = createHub({ events: { ...memoryLog(), findOffset, hasHole } });
+  for (const session of 'ab') await emit(hub, session);
+  const { sessions, gaps } = await subscribe(hub, { from: 'all', cursor });
+  expect([gaps.length, sessions().at(-1)]).toEqual([count, 'b']);
+});

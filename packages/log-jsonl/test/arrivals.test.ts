@@ -1,3 +1,6 @@
+import { rmSync, utimesSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+
 import { fakeClock } from '@aepkit/testkit/fake-clock';
 import { expect, it, onTestFinished, vi } from 'vitest';
 
@@ -50,3 +53,32 @@ it('findTime reads a block only once', async () => {
   await Promise.all([log.findTime(0), log.findTime(1)]);
   expect(reads).toHaveBeenCalledOnce();
 });
+
+it.each([1, 100_000])(
+  'findOffset finds its place within a file, with blocks of %i bytes, whatever happens to the files',
+  async (blockBytes) => {
+    const { open, path, files } = await setup();
+    const start = Date.now();
+    const now = vi.spyOn(Date, 'now');
+    onTestFinished(() => now.mockRestore());
+    let log = await open({ pageSizes: { blockBytes } });
+    for (const [seq, seconds] of [10, 12, 5000, 5002].entries()) {
+      now.mockReturnValue(start + seconds * 1000);
+      await log.append([event(seq, { data: { text: 'x' }, time: '2001-01-01T00:00:00Z' })]);
+    }
+    const find = () =>
+      Promise.all([5, 12, 13, 5000, 5001, 9000].map((at) => log.findOffset(start + at * 1000)));
+    const expected = [0, 1, 2, 2, 3, 4];
+    expect(await find()).toEqual(expected);
+    await log.erase(event(0).event.session!);
+    expect(await find()).toEqual(expected);
+
+    await log.close();
+    rmSync(join(path, 'index'), { recursive: true });
+    // What a crash leaves of a file that it had just created.
+    writeFileSync(files()[0]!.replace('0000000001-', '0000000000-'), '');
+    for (const file of files()) utimesSync(file, 4e9, 4e9);
+    log = await open({ pageSizes: { blockBytes } });
+    expect(await find()).toEqual(expected);
+  },
+);

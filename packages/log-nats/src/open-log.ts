@@ -38,7 +38,9 @@ const OPTIONS: OptionNames<NatsLogOptions> = {
 
 /** A log that several processes share. Its functions are bound, so you can pass them around. */
 export interface NatsLog
-  extends Required<Omit<EventLog, 'findSessions' | 'deduplicatesAll' | 'erase'>>, AsyncDisposable {
+  extends
+    Required<Omit<EventLog, 'findSessions' | 'deduplicatesAll' | 'erase' | 'hasHole'>>,
+    AsyncDisposable {
   /** Identity of the log, the same in all processes. */
   readonly id: string;
   /** Finishes pending appends, hands over its followers, and disconnects. */

@@ -4,7 +4,8 @@ import { errorCode } from '@aepkit/utils/files';
 /**
  * Why logs could not be read or written.
  *
- * - `missing`: the path does not exist, and `live: false` does not wait for it.
+ * - `missing`: the path does not exist, and `live: false` does not wait for it. Or a store
+ *   lacks the file after it.
  * - `unreadable`: the file or its folder cannot be read. See `cause`.
  * - `not-followable`: the path is not a log that can be followed. See `cause`.
  * - `not-empty`: the folder to write has files, and `replace` is not set.

@@ -6,6 +6,7 @@ import { AGENT_LOG_NAME, isRotatedName, LOG_EXTENSION } from '@aepkit/binding-js
 import { groupBy, ignoreErrors } from '@aepkit/utils';
 
 import { JsonlLogsError, readError } from './errors.js';
+import { findMissingFiles } from './missing-files.js';
 import { STANDARD_INPUT } from './read-lines.js';
 
 /** A log's files: the rotated ones, oldest first, then the current one. `-` is standard input. */
@@ -27,16 +28,19 @@ const MAX_MERGED = 64;
  * different agents wrote for the same session are grouped together.
  *
  * @param onLeftOut called for each file that isn't a log
+ * @param onMissing called where a store's folder lacks a file
  * @throws {@link JsonlLogsError} `unreadable` if a path can't be read
  */
 export async function findLogs(
   paths: readonly string[],
   onLeftOut?: (path: string) => void,
+  onMissing?: (error: JsonlLogsError) => void,
 ): Promise<LogFiles[][]> {
+  const options = { onLeftOut, onMissing };
   const groups: LogFiles[][] = [];
   for (const path of paths) {
     const logs: Omit<Log, 'realPath'>[] = [];
-    if (await isFolder(path)) for await (const log of walkLogs(path, { onLeftOut })) logs.push(log);
+    if (await isFolder(path)) for await (const log of walkLogs(path, options)) logs.push(log);
     else logs.push({ path, files: [path] });
     for (const group of groupBySession(logs)) groups.push(group);
   }
@@ -65,6 +69,8 @@ function* groupBySession(logs: readonly Omit<Log, 'realPath'>[]): Generator<LogF
 interface WalkOptions {
   /** Called for each file that isn't a log. */
   readonly onLeftOut?: ((path: string) => void) | undefined;
+  /** Called where a store's folder lacks a file. */
+  readonly onMissing?: ((error: JsonlLogsError) => void) | undefined;
   /** Called for each unreadable subfolder, which is then skipped. Without it, the walk throws. */
   readonly onUnreadable?: (error: JsonlLogsError) => void;
 }
@@ -95,7 +101,7 @@ export async function* walkLogs(root: string, options: WalkOptions = {}): AsyncG
 
   async function* walk(folder: ResolvedPath): AsyncGenerator<Log> {
     if (!isNew(folder)) return;
-    const listing = await listFolder(folder, onLeftOut);
+    const listing = await listFolder(folder, options);
     yield* listing.logs.filter(isNew);
     for (const link of listing.links) links.push(link);
     for (const subfolder of listing.folders) yield* walkSubfolder(subfolder);
@@ -137,7 +143,7 @@ function linkedFileFinder(): (target: string) => Promise<LogFiles> {
     const path = dirname(target);
     if (!folders.has(path)) {
       // A file can be readable even if its folder can't be listed.
-      const listing = await listFolder({ path, realPath: path }, undefined).catch(() => undefined);
+      const listing = await listFolder({ path, realPath: path }, {}).catch(() => undefined);
       folders.set(path, new Map(listing?.logs.map((log) => [log.path, log.files])));
     }
     return folders.get(path)?.get(target) ?? [target];
@@ -145,7 +151,7 @@ function linkedFileFinder(): (target: string) => Promise<LogFiles> {
 }
 
 /** Partitions a folder's entries into logs, symlinks and subfolders. */
-async function listFolder(folder: ResolvedPath, onLeftOut: WalkOptions['onLeftOut']) {
+async function listFolder(folder: ResolvedPath, { onLeftOut, onMissing }: WalkOptions) {
   const entries = await readdir(folder.path, { withFileTypes: true }).catch((error: unknown) => {
     throw readError(error, folder.path);
   });
@@ -157,6 +163,8 @@ async function listFolder(folder: ResolvedPath, onLeftOut: WalkOptions['onLeftOu
   });
 
   const fileEntries = entries.filter((entry) => !entry.isDirectory());
+  const names = fileEntries.map(({ name }) => name);
+  for (const error of findMissingFiles(folder.path, names)) onMissing?.(error);
   const byLog = groupBy(fileEntries, (entry) =>
     isRegularFile(folder.path, entry) ? logNameOf(entry.name) : undefined,
   );

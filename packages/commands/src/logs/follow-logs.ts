@@ -37,7 +37,7 @@ const MAX_REPORTED_TAILS = 10_000;
 /**
  * Anything in a log other than an Event. These two are each reported once:
  *
- * - `unreadable`: a log or subfolder is skipped until it changes.
+ * - `unreadable`: a log or subfolder is skipped until it changes, or a store lacks a file.
  * - `left-out`: a file or link in the folder isn't a log.
  */
 export type LogNote =
@@ -300,9 +300,12 @@ class LogsFollower {
       this.#skippedPaths.add(path);
       if (!reported.has(path)) this.#options.onNote?.(path, note);
     };
+    const onUnreadable = (error: JsonlLogsError): void =>
+      report(error.path ?? this.#root, { type: 'unreadable', error });
     const logs = walkLogs(this.#root, {
       onLeftOut: (path) => report(path, { type: 'left-out' }),
-      onUnreadable: (error) => report(error.path ?? this.#root, { type: 'unreadable', error }),
+      onMissing: onUnreadable,
+      onUnreadable,
     });
     for await (const log of logs) {
       if (this.#options.signal?.aborted === true) return;

@@ -68,3 +68,13 @@ it('followLogs repeats nothing after an erasure if it began at the end', async (
   erase(2);
   expect([await read(), await read(), notes]).toEqual([['e'], [], []]);
 });
+
+it.each([
+  [[2, 3, 4], []],
+  [[1, 2, 4], ['unreadable']],
+])('a store with the files %j gets the notes %j', async (numbers, expected) => {
+  const { append, read, notes } = await createStore();
+  for (const number of numbers) append(number, `e${number}`);
+  expect(await read()).toEqual(numbers.map((number) => `e${number}`));
+  expect(notes).toEqual(expected);
+});

@@ -63,6 +63,8 @@ export class ReplaySender {
       const from = (await this.#answerCursor()) ?? this.#segment.from;
       // A cursor issued by another process can be ahead of this one.
       if (from === undefined || this.#countOffsets(from) <= 0) return 0;
+      const hasHole = this.#findHole(from);
+      if (hasHole !== undefined && (await hasHole)) this.#gaps.report({ type: 'loss' });
       await this.#sendInTurns(from);
       if (this.isStopped()) return 0;
       this.#gaps.finish();
@@ -110,6 +112,13 @@ export class ReplaySender {
     writer.sendCursor(requester, cursor);
     if (resolved.hasGap) this.#gaps.report({ type: 'loss' });
     return { type: 'offset', offset: resolved.offset, skipEvicted: resolved.hasGap };
+  }
+
+  /** A first replay passes over whatever is gone, so it has to ask. */
+  #findHole(from: ReplayStart): Promise<boolean> | undefined {
+    const { events: log } = this.#hub.options;
+    if (from.type === 'all') return log.hasHole?.(0);
+    return from.type === 'offset' && from.isFirst === true ? log.hasHole?.(from.offset) : undefined;
   }
 
   #countOffsets(from: ReplayStart): number {

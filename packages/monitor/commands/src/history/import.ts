@@ -117,7 +117,11 @@ async function sendJsonl(
   signal: AbortSignal,
 ) {
   const skippedPaths: string[] = [];
-  const groups = await findLogs(paths, (path) => skippedPaths.push(path));
+  const groups = await findLogs(
+    paths,
+    (path) => skippedPaths.push(path),
+    ({ message }) => context.say(message),
+  );
   for (const path of skippedPaths.slice(0, MAX_LISTED)) {
     context.say(`skipped, because it is not a log: ${path}`);
   }

@@ -133,6 +133,8 @@ export class Follower {
       const remedy = 'Events may be missing. Rotate logs by renaming them.';
       this.#ignore({ unit: 'log', reason: 'cut or replaced', example, remedy });
       this.#warn('a log was cut or replaced, so Events may be missing', note.type, { path });
+    } else if (note.type === 'unreadable' && note.error.code === 'missing') {
+      this.#warn(note.error.message, note.error.code, { path });
     } else if (note.type === 'unreadable') {
       const reason = `skipped: unreadable (${note.error.errno ?? note.error.code})`;
       this.#ignore({ unit: 'path', reason, example, remedy: 'Let your user read it.' });
