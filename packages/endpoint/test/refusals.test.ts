@@ -115,14 +115,16 @@ it("a stranger gets no series, and a route's ordinary error no warning", async (
   expect(await counted()).toEqual(['{token="a",status="404"} 1']);
 });
 
-it.each([{ ownSessions: true }, { only: { session: ['s'] } }, { only: { agent: ['x'] } }])(
-  "a token that's limited to %j can't read who was refused",
-  async (limit) => {
-    const { endpoint } = await start();
-    const as = { name: 'a', scopes: ['observe', 'metrics'], ...limit } as Caller;
-    expect((await endpoint.call('GET /metrics', { as })).status).toBe(403);
-  },
-);
+it.each([
+  { ownSessions: true },
+  { only: { session: ['s'] } },
+  { only: { agent: ['x'] } },
+  { only: { sessionPrefixes: ['c'] } },
+])("a token that's limited to %j can't read who was refused", async (limit) => {
+  const { endpoint } = await start();
+  const as = { name: 'a', scopes: ['observe', 'metrics'], ...limit } as Caller;
+  expect((await endpoint.call('GET /metrics', { as })).status).toBe(403);
+});
 
 it('the series are bounded, and a rotated token keeps its own', () => {
   const refusals = new Refusals(watchLogger().logger);
