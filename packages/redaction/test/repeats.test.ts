@@ -266,6 +266,18 @@ it("a stranger can't add to someone else's secrets, or crowd out the owner's", (
   expect(sessions.entries()).toEqual([['one', ['tiger-42']]]);
 });
 
+it.each([
+  [1100, 1],
+  [30, 200],
+])("a sender with %i sessions of %i secrets doesn't crowd out another's", (count, secrets) => {
+  const sessions = new SessionSecrets();
+  sessions.of('one', 'kim').add('lily-42');
+  const values = Array.from({ length: secrets }, (_, index) => `maple-${index}-42`);
+  for (let index = 0; index < count; index += 1) sessions.addAll([[`${index}`, values]], 'noisy');
+  expect(sessions.entries('kim')).toEqual([['one', ['lily-42']]]);
+  expect(sessions.entries('noisy')).toHaveLength(secrets === 1 ? 999 : 24);
+});
+
 it("doesn't remember the version of a dependency that is named like a credential", () => {
   const text = '"@shop/api-key": "workspace:*",\n"@shop/cart": "workspace:*"';
   expect(createRedactor().text(text)).toContain('"@shop/cart": "workspace:*"');
