@@ -527,3 +527,18 @@ it.each([
   const { sessions, gaps } = await subscribe(hub, { from: 'all', cursor });
   expect([gaps.length, sessions().at(-1)]).toEqual([count, 'b']);
 });
+
+it.each([{ sessionPrefixes: ['mine'] }, { agent: ['mine'] }])(
+  "the checkpoints of a caller that's limited to %j don't show where others' Events are",
+  async (only) => {
+    const log = memoryLog();
+    const read = log.replay.bind(log);
+    vi.spyOn(log, 'replay').mockImplementation((from, upTo) => read(from, upTo));
+    const hub = createHub({ events: log, replayWriteBytes: 1 });
+    const cursor = await takeCursor(hub);
+    for (const session of ['a', 'b', 'c']) await emit(hub, session);
+    const { cursors } = await subscribe(hub, { cursor }, { ...EVERYTHING, only });
+    await settle(50);
+    expect(cursors).toEqual([cursor, await takeCursor(hub)]);
+  },
+);

@@ -139,7 +139,12 @@ export class ReplaySender {
   }
 
   async #sendInTurns(from: ReplayStart): Promise<void> {
-    const writes = new ReplayWrites(this.#hub, this.#open(from), { ...this.#segment, from });
+    const writes = new ReplayWrites(
+      this.#hub,
+      this.#open(from),
+      { ...this.#segment, from },
+      this.#host.principal,
+    );
     let pace: Pace = this.#countOffsets(from) <= SHORT_REPLAY ? 'short' : 'new';
     const applicant = {
       sender: senderOf(this.#host.principal),

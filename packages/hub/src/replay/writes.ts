@@ -1,7 +1,8 @@
 import { setImmediate } from 'node:timers/promises';
 
+import { mayAccess, type Principal } from '@aepkit/access/internal/principal';
 import type { WireEvent } from '@aepkit/envelope';
-import { textOf } from '@aepkit/envelope/internal';
+import { attributesOf, textOf } from '@aepkit/envelope/internal';
 
 import { SharedBatch, SharedDelivery } from '../delivery.js';
 import type { LogOffset } from '../event-log.js';
@@ -43,6 +44,7 @@ export class ReplayWrites {
   readonly #source: ReplaySource;
   readonly #subscriptions: readonly LiveSubscription[];
   readonly #match: (wire: WireEvent) => readonly LiveSubscription[];
+  readonly #principal: Principal;
   readonly #deliveries: SharedDelivery[] = [];
   readonly #matched: (readonly LiveSubscription[])[] = [];
   #offset: LogOffset | undefined;
@@ -54,7 +56,9 @@ export class ReplayWrites {
   #needsStart: boolean;
   #start: LogOffset | undefined;
 
-  constructor(hub: HubState, source: ReplaySource, { type, from, subscriptions }: ReplaySegment) {
+  constructor(hub: HubState, source: ReplaySource, segment: ReplaySegment, principal: Principal) {
+    const { type, from, subscriptions } = segment;
+    this.#principal = principal;
     this.#hub = hub;
     this.#source = source;
     this.#subscriptions = subscriptions;
@@ -100,24 +104,31 @@ export class ReplayWrites {
 
   /** Returns whether the write is complete. */
   #add({ wire, offset }: Extract<Step, { type: 'event' }>): boolean {
+    const matching = this.#match(wire);
+    const { length } = textOf(wire);
+    this.#turnChars += length;
+    // A log may apply only a part of the hint. Its checkpoints would then answer a filter that
+    // asks about someone else's Events.
+    if (matching.length === 0 && this.#isHidden(wire)) return false;
     if (this.#needsStart && offset !== undefined) {
       this.#needsStart = false;
       this.#start = offset - 1;
     }
-    const matching = this.#match(wire);
     if (matching.length > 0) {
       this.#deliveries.push(toDelivery(wire, widestRank(matching), this.#hub.fanout.redacts));
       if (this.#subscriptions.length > 1) this.#matched.push(matching);
     }
     this.#offset = offset;
-    const { length } = textOf(wire);
     this.#writeChars += length;
-    this.#turnChars += length;
     const isComplete =
       this.#writeChars >= this.#hub.options.replayWriteBytes ||
       this.#deliveries.length >= this.#maxDeliveries;
     if (isComplete) this.#maxDeliveries *= 4;
     return isComplete;
+  }
+
+  #isHidden(wire: WireEvent): boolean {
+    return this.#principal.only !== undefined && !mayAccess(this.#principal, attributesOf(wire));
   }
 
   #take(marker?: Notice, ends?: Write['ends']): Write {
