@@ -50,6 +50,17 @@ it('a name continues after --count, is listed with its filter, and can be delete
   expect((await aep.call(['consumers'])).stderr).toContain('there are no named consumers');
 });
 
+it('a closed pipe frees the name, and leaves its place', async () => {
+  await emit('piped/a', 'piped/b');
+  const flags = ['--name', 'piped', '--session', 'piped/'];
+  const program = aep.start(['tail', '--no-follow', ...flags]);
+  program.child.stdout?.destroy();
+  const { code, stderr } = await program.exit;
+  expect([code, stderr.replace(/^waiting for .*\n/, '')]).toEqual([141, '']);
+  expect(await tail(...flags)).toEqual(['piped/a', 'piped/b']);
+  await aep.call(['consumers', 'delete', 'piped']);
+});
+
 it('a name starts at a time, and a reset asks before it skips Events', async () => {
   const flags = ['--name', 'moved', '--session', 'moved/'];
   const reset = (...args: string[]) =>

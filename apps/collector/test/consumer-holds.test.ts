@@ -46,9 +46,18 @@ describe.each([
     await send('abcd');
     const frozen = startWorker(url());
     expect(await frozen.next()).toBe('a');
+    const { fetch: realFetch } = globalThis;
+    const freeze = vi
+      .spyOn(globalThis, 'fetch')
+      .mockImplementation((input, init) =>
+        init?.method === 'PUT' ? Promise.reject(new Error('frozen')) : realFetch(input, init),
+      );
     pass(10_000);
     const second = startWorker(url());
+    expect(await second.next()).toBe('waiting');
+    pass(4000);
     expect([await second.next(), await second.next()]).toEqual(['a', 'b']);
+    freeze.mockRestore();
     expect([await frozen.next(), await frozen.next()]).toEqual(['lost', 'waiting']);
     await second.client.close();
     await second.next();
@@ -109,8 +118,23 @@ it('a hold lasts as long as was asked, counted from the last save', async () => 
   expect(await call('POST', 'w', {})).toMatchObject({ error: 'name-held' });
   expect(await call('PUT', 'w', { id })).toMatchObject({ error: 'name-held' });
   expect(await call('POST', 'w', { holder: 'b', wait: true })).toMatchObject({ status: 202 });
-  pass(1000);
+  pass(4000);
   expect(await call('POST', 'w', { holder: 'b', wait: true })).toMatchObject({ id });
+});
+
+it('after an outage, the holder gets to renew before a standby takes over', async () => {
+  const { call, restart } = await setup();
+  const pass = controlDate();
+  const { id } = await call('POST', 'w', { holder: 'a' });
+  const ask = () => call('POST', 'w', { holder: 'b', wait: true });
+  for (const _ of 'ab') {
+    pass(60_000);
+    await restart();
+    expect(await ask()).toMatchObject({ waiting: true });
+    pass(3000);
+    expect(await ask()).toMatchObject({ waiting: true });
+    expect(await call('PUT', 'w', { id, holder: 'a' })).toMatchObject({ status: 200 });
+  }
 });
 
 it('a late save neither moves a name that it has lost, nor undoes a release or reset', async () => {

@@ -150,6 +150,9 @@ export class Context {
     this.#progress = text;
   }
 
+  /** If a command sets this, the program waits for it before it exits for a failed output. */
+  onOutputFailure: (() => Promise<unknown>) | undefined;
+
   /** Returns a signal that the first Ctrl-C or SIGTERM aborts. A second Ctrl-C ends the program. */
   interruptSignal(): AbortSignal {
     // Keep to one listener: once it has fired, Node exits at the next signal.

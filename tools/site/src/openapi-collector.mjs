@@ -24,7 +24,7 @@ const REFUSALS = {
   403: refusal('The token may not observe, or the name belongs to another token.'),
   503: refusal("The server can't reach its log. Try again."),
 };
-const TOO_LARGE = refusal('The body is over 64 KiB, or a filter over 15,000 characters.');
+const TOO_LARGE = refusal('The body is over 64 KiB, or a filter over 14,000 characters.');
 const UNKNOWN = refusal("The consumer doesn't exist, or was deleted.");
 
 const flag = (description, value = false) => ({ type: 'boolean', description, default: value });

@@ -26,7 +26,7 @@ import { type ReconnectOptions, Reconnector } from './reconnector.js';
 /** How often a place that has moved is saved, and how often a standby asks for the name. */
 const INTERVAL_MS = 1000;
 /** Each save renews the hold, so an idle consumer saves too. */
-const IDLE_INTERVALS = 3;
+const RENEW_AFTER_MS = 2500;
 /** A loop whose handler never awaits anything starves the timer. It then saves by itself. */
 const OVERDUE_MS = 4000;
 const OPEN_TIMEOUT_MS = 10_000;
@@ -115,6 +115,11 @@ export class NamedPlace {
     if (term === undefined || term.latest.cursor === '' || event.session === undefined) return;
     const { cursor, handled = EMPTY_CHECKSUM } = term.latest;
     term.latest = { cursor, handled: addToChecksum(handled, event) };
+  }
+
+  /** Goes back to the saved place. */
+  forget(): void {
+    if (this.#term !== undefined) this.#term.latest = this.#term.saved;
   }
 
   /** While this is true, call {@link NamedPlace.confirm} instead of handling an Event. */
@@ -233,12 +238,8 @@ export class NamedPlace {
 
   /** Goes on after the subscription's end, for as long as its handler takes. */
   async #keepSaving(term: Term): Promise<void> {
-    let idleIntervals = 0;
     while ((await delay(backgroundTimers, INTERVAL_MS)) && this.#term === term) {
-      idleIntervals += 1;
-      if (isSaved(term) && idleIntervals < IDLE_INTERVALS) continue;
-      idleIntervals = 0;
-      await this.#save();
+      if (!isSaved(term) || since(term.renewedAt) >= RENEW_AFTER_MS) await this.#save();
     }
   }
 

@@ -7,6 +7,7 @@ import type { DeliveryMode } from '@aepkit/subscription-model';
 import { defined, formatCount } from '@aepkit/utils';
 
 import { type CliError, UsageError } from '../command.js';
+import type { Context } from '../context.js';
 import type { Endpoint } from '../endpoint.js';
 import { createMatcher } from './log-input.js';
 import { openCursorStore, openSessionStore, type PositionFile } from './position-file.js';
@@ -32,23 +33,26 @@ export interface TailRequest {
   readonly key?: string;
   readonly positionFile: PositionFile | undefined;
   readonly signal: AbortSignal;
-  readonly say: (message: string) => void;
 }
 
 /** Yields a collector's Events, interleaved with connection status items. */
 export async function* subscribe(
+  context: Context,
   endpoint: Endpoint,
   request: TailRequest,
 ): AsyncGenerator<ResumeItem> {
   const { filter, prefix, capture, follow, delivery, key, signal } = request;
   if (delivery !== undefined) {
-    yield* subscribeByModel(endpoint, request);
+    yield* subscribeByModel(context, endpoint, request);
     return;
   }
   const { url } = endpoint;
   const client = isWeida(url) ? await connectWeida(url, key) : connect(...toTarget(endpoint));
   const options = defined({ filter, prefix, capture, ...toStart(request) });
-  yield* client.subscribe({ ...options, live: follow, signal }).items();
+  const subscription = client.subscribe({ ...options, live: follow, signal });
+  // As after `| head`, whatever is still in the pipe was never read.
+  if (request.name !== undefined) context.onOutputFailure = () => subscription.abandon();
+  yield* subscription.items();
 }
 
 function toStart({ name, live, since, positionFile }: TailRequest) {
@@ -65,8 +69,9 @@ function startAt(since: number): PositionStore {
 
 /** Filters locally, because the subscription model can't match attributes such as `severity`. */
 async function* subscribeByModel(
+  context: Context,
   endpoint: Endpoint,
-  { filter, capture, live, follow, delivery, positionFile, signal, say }: TailRequest,
+  { filter, capture, live, follow, delivery, positionFile, signal }: TailRequest,
 ): AsyncGenerator<ResumeItem> {
   const { decodeEventMessage } = await import('@aepkit/subscription-model');
   const model = await import('@aepkit/subscription-model/client');
@@ -98,7 +103,9 @@ async function* subscribeByModel(
     if (item.message.delivery?.mode !== 'best_effort') acknowledged += 1;
   }
   if (acknowledged > 0) {
-    say(`${formatCount(acknowledged, 'Event')} acknowledged, up to cursor ${subscription.cursor}`);
+    context.say(
+      `${formatCount(acknowledged, 'Event')} acknowledged, up to cursor ${subscription.cursor}`,
+    );
   }
 }
 

@@ -80,6 +80,8 @@ it.each([
   }
   expect(onOutage).toHaveBeenCalledOnce();
   expect(await settle(one.open({ holder: 'b' }))).toBeUndefined();
+  await settle(two.open({ holder: 'b' }));
+  await clock.advance(4000);
   const admitted = await settle(
     Promise.all([two.open({ holder: 'b' }), two.open({ holder: 'c' })]),
   );
@@ -129,4 +131,12 @@ it('a name that an earlier version has left without a place gets one', async () 
     id: 'i',
     cursor: `${log.cursor()}~0`,
   });
+});
+
+it("a token's name that passes to another customer doesn't bring its consumers", async () => {
+  const { one } = setup();
+  const under = (...sessionPrefixes: string[]) => ({ ...CALLER, only: { sessionPrefixes } });
+  const { id } = (await one.open({}, 'w', under('c7')))!;
+  await expect(one.open({}, 'w', under('c8'))).rejects.toMatchObject({ code: 'forbidden' });
+  expect(await one.open({}, 'w', under('c9', 'c7'))).toMatchObject({ id });
 });

@@ -5,6 +5,8 @@ const STANDBY_REFRESH_MS = 3000;
 const STANDBY_EXPIRY_MS = 8000;
 /** They have to fit into a text of the log's `names`. More can wait, but aren't counted. */
 const MAX_STANDBYS = 16;
+/** After an outage every hold looks expired, so its holder gets this long to renew it. */
+const GRACE_MS = 4000;
 
 type Standby = readonly [holder: string, seenAt: number];
 
@@ -16,10 +18,19 @@ export interface Hold {
   readonly holdMs?: number | undefined;
   readonly seenAt: number;
   readonly standbys?: readonly Standby[] | undefined;
+  /** When a standby first found the hold about to end. */
+  readonly challengedAt?: number | undefined;
 }
 
 export function isHeld({ holdMs = 0, seenAt }: Hold): boolean {
   return isRecent(seenAt, holdMs);
+}
+
+/** Returns whether a standby's turn has come. */
+export function isFree(hold: Hold): boolean {
+  const { holdMs, challengedAt } = hold;
+  if (holdMs === undefined) return true;
+  return !isHeld(hold) && challengedAt !== undefined && !isRecent(challengedAt, GRACE_MS);
 }
 
 export function secondsLeft({ holdMs = 0, seenAt }: Hold): number {
@@ -39,16 +50,24 @@ export function take<T extends Hold>(stored: T, holder: string | undefined, hold
     holdMs: holder === undefined ? undefined : holdMs,
     seenAt: Date.now(),
     standbys: others.length === 0 ? undefined : others,
+    challengedAt: undefined,
   };
 }
 
 /** A released name stays released, even if an earlier renewal arrives late. */
 export function renew<T extends Hold>(stored: T, { release }: { readonly release: boolean }): T {
-  return { ...stored, seenAt: Date.now(), holdMs: release ? undefined : stored.holdMs };
+  const holdMs = release ? undefined : stored.holdMs;
+  return { ...stored, seenAt: Date.now(), holdMs, challengedAt: undefined };
 }
 
 /** Returns `stored` itself if there's nothing to write. */
-export function addStandby<T extends Hold>(stored: T, holder: string): T {
+export function standBy<T extends Hold>(stored: T, holder: string): T {
+  const { seenAt, holdMs = 0, challengedAt } = stored;
+  const challenges = challengedAt === undefined && !isRecent(seenAt, holdMs - GRACE_MS);
+  return addStandby(challenges ? { ...stored, challengedAt: Date.now() } : stored, holder);
+}
+
+function addStandby<T extends Hold>(stored: T, holder: string): T {
   const standbys = listStandbys(stored);
   const others = standbys.filter(([id]) => id !== holder);
   const isListed = standbys.some(([id, at]) => id === holder && isRecent(at, STANDBY_REFRESH_MS));

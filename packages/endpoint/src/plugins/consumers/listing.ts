@@ -1,12 +1,12 @@
 // What operators see of the named consumers: a list, and metrics.
-import { type Principal, senderOf } from '@aepkit/access';
+import type { Principal } from '@aepkit/access';
 import type { Host, ReadableLog } from '@aepkit/plugin';
 import { coalesced, systemTimers, within } from '@aepkit/utils';
 
 import { STORE_TIMEOUT_MS } from '../../health.js';
 import { isHeld, listStandbys } from './hold.js';
 import { type Lag, measureLag } from './places.js';
-import type { Consumer, Registry } from './registry.js';
+import { belongsTo, type Consumer, type Registry } from './registry.js';
 
 /** Leaves a database's other connections to senders and readers. */
 const MEASURED_AT_ONCE = 4;
@@ -28,7 +28,7 @@ export class Listing {
   async describe(caller: Principal): Promise<object[]> {
     // Another consumer's filter could name sessions that a restricted token may not know of.
     if (caller.only === undefined) return await this.#measureAll();
-    const own = (await this.#list()).filter(([, { token }]) => token === senderOf(caller));
+    const own = (await this.#list()).filter(([, consumer]) => belongsTo(consumer, caller));
     return await this.#measure(own.map(([key, consumer]) => [key.replace(/@.*/, ''), consumer]));
   }
 

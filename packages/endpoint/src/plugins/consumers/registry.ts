@@ -1,3 +1,4 @@
+import { isOutsidePrefixes, type Principal, senderOf } from '@aepkit/access/internal/principal';
 import type { Names } from '@aepkit/hub';
 import { systemTimers, within } from '@aepkit/utils';
 
@@ -17,6 +18,8 @@ export interface Consumer extends Hold {
   readonly id: string;
   /** The name of the token that it belongs to. */
   readonly token: string;
+  /** That token's first prefix, if any, since its name could pass to another customer. */
+  readonly customer?: string | undefined;
   /** In normal form. */
   readonly filter: string;
   readonly prefixes?: readonly string[] | undefined;
@@ -34,6 +37,11 @@ export interface Updated {
 interface Unwritten {
   readonly base: string;
   readonly consumer: Consumer;
+}
+
+export function belongsTo({ token, customer }: Consumer, caller: Principal): boolean {
+  if (token !== senderOf(caller)) return false;
+  return customer === undefined || !isOutsidePrefixes(caller, customer);
 }
 
 /** Calls `attempt` until it has no conflict with another writer, and so returns something. */

@@ -6,11 +6,11 @@ import type { ReadableLog } from '@aepkit/plugin';
 import { BoundedMap, succeeds } from '@aepkit/utils';
 
 import { httpError } from '../../http-statuses.js';
-import { addStandby, isHeld, renew, secondsLeft, take } from './hold.js';
+import { isFree, isHeld, renew, secondsLeft, standBy, take } from './hold.js';
 import { PlaceSearch, toPlace } from './place-search.js';
 import { findSkipped, findStart, isAhead, type Place } from './places.js';
 import { Quota } from './quota.js';
-import { type Consumer, Registry } from './registry.js';
+import { belongsTo, type Consumer, Registry } from './registry.js';
 import {
   describeInterest,
   type Interest,
@@ -20,7 +20,7 @@ import {
 } from './requests.js';
 
 /** With the rest of a consumer, and its quotes escaped, it has to fit into a text of `names`. */
-const MAX_INTEREST_LENGTH = 15_000;
+const MAX_INTEREST_LENGTH = 14_000;
 const MAX_SEARCHES = 2000;
 
 type OpenRequest = ReturnType<typeof parseOpen>;
@@ -56,11 +56,12 @@ export class Consumers {
     const result = await this.registry.update(key, async (stored) => {
       assertOwn(name, stored, caller, 'Choose another name, or delete it with that token');
       assertSameInterest(name, stored, interest);
-      if (!isHeld(stored) || stored.holder === holder) {
+      const mayWait = wait && holder !== undefined;
+      if (stored.holder === holder || (mayWait ? isFree(stored) : !isHeld(stored))) {
         const cursor = stored.cursor || (await findStart(this.#log)).cursor;
         return { ...take(stored, holder, holdMs), cursor };
       }
-      if (wait && holder !== undefined) return addStandby(stored, holder);
+      if (mayWait) return standBy(stored, holder);
       const advice = `If that has crashed, the name is free in ${secondsLeft(stored)} s`;
       throw httpError('name-held', `another process holds the name ${name}. ${advice}`);
     });
@@ -94,9 +95,14 @@ export class Consumers {
     });
     if (result === 'missing') throw deletedError(name);
     const { id, cursor } = result.consumer;
-    return isPending
-      ? { id, cursor, saved: false, pending: true }
-      : { id, cursor, saved: result.isSaved };
+    const saved = result.isSaved && !isPending;
+    // Only a holder has a use for a renewal by itself.
+    if (!saved && request.holder === undefined) {
+      throw httpError('unavailable', "the place isn't saved yet. Try again", {
+        'retry-after': '1',
+      });
+    }
+    return isPending ? { id, cursor, saved, pending: true } : { id, cursor, saved };
   }
 
   /** Moves a name to a time. Its holder keeps it, and hears of the new place at its next save. */
@@ -150,11 +156,9 @@ export class Consumers {
     const token = senderOf(caller);
     const { cursor } = await findStart(this.#log, since);
     await this.#quota.grant(token, key);
-    const consumer = take(
-      { id: createId(), token, ...interest, cursor, seenAt: 0 },
-      holder,
-      holdMs,
-    );
+    const [customer] = caller.only?.sessionPrefixes ?? [];
+    const fields = { id: createId(), token, customer, ...interest, cursor, seenAt: 0 };
+    const consumer = take(fields, holder, holdMs);
     return (await this.registry.create(key, consumer)) ? consumer : undefined;
   }
 
@@ -171,8 +175,8 @@ function select({ filter, prefixes }: Interest, caller: Principal): Selection {
 }
 
 /** The error doesn't name the other token, which the caller may not be allowed to know of. */
-function assertOwn(name: string, { token }: Consumer, caller: Principal, advice: string): void {
-  if (token === senderOf(caller)) return;
+function assertOwn(name: string, stored: Consumer, caller: Principal, advice: string): void {
+  if (belongsTo(stored, caller)) return;
   throw httpError('forbidden', `the consumer ${name} belongs to another token. ${advice}`);
 }
 
