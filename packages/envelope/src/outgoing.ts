@@ -8,7 +8,7 @@ import { isWireEvent, type WireEvent } from './event.js';
 import type { OutgoingEvent } from './event-input.js';
 import { oneLine, parseEvent, parseStored } from './parse-event.js';
 import type { ParseOptions } from './parse-json.js';
-import { SealedEvent } from './sealed-event.js';
+import { hasStoredText, SealedEvent } from './sealed-event.js';
 import { envelopeIssue } from './validate-event.js';
 import { wireEvent } from './wire-event.js';
 
@@ -54,7 +54,7 @@ export function toWireEvents(input: unknown, options?: ParseOptions): readonly W
 function isConsistent(item: WireEvent): boolean {
   const { event, json, received } = item;
   if (received !== undefined && oneLine(received) !== json) return false;
-  const isStored = SealedEvent.hasStoredText(item);
+  const isStored = hasStoredText(item);
   // Fast path: `JSON.stringify` writes no duplicate members, so only the envelope can be wrong.
   const isSameText = ignoreErrors(() => JSON.stringify(event)) === json;
   const isSound = isSameText && (isStored || envelopeIssue(event) === undefined);

@@ -1,5 +1,6 @@
 import { OWNER } from '@aepkit/access/internal/principal';
 import type { WireEvent } from '@aepkit/envelope';
+import { textOf } from '@aepkit/envelope/internal';
 import { Fifo } from '@aepkit/utils';
 
 import type { Admission, Sender } from '../event-log.js';
@@ -71,6 +72,6 @@ export class BatchQueue {
 
 /** Returns the fraction of a commit that a batch fills. */
 function estimateLoad(events: readonly WireEvent[]): number {
-  const chars = events.reduce((sum, { json }) => sum + json.length, 0);
+  const chars = events.reduce((sum, wire) => sum + textOf(wire).length, 0);
   return Math.max(events.length / MAX_GROUP_EVENTS, chars / MAX_GROUP_CHARS);
 }
