@@ -11,7 +11,7 @@ import { openFileLog } from '@aepkit/log-jsonl';
 import { hasJq, hasOtelcol, startBareNode, startOtelcol } from './lib/collectors.mjs';
 import { createOutputs, eventText, ID_PREFIX } from './lib/events.mjs';
 import { post } from './lib/http-load.mjs';
-import { AEP, createHome, runTimed, startProgram } from './lib/program.mjs';
+import { AEP, createHome, readPeakMb, runTimed, startProgram } from './lib/program.mjs';
 import { openStream } from './lib/relays.mjs';
 import { measure } from './lib/turns.mjs';
 
@@ -67,8 +67,6 @@ const isWanted = (task) => args.every((word) => task.includes(word));
 const describeMultiple = (ours, theirs, name) => `${(ours / theirs).toFixed(1)}× ${name}`;
 const sumBytes = (folder) =>
   readdirSync(folder).reduce((sum, name) => sum + statSync(join(folder, name)).size, 0);
-const readPeakMb = ({ pid }) =>
-  (1024 * /VmHWM:\s+(\d+)/.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))[1]) / 1e6;
 
 async function expectEvents(consumer, count) {
   const timer = setTimeout(consumer.close, CONSUMER_TIMEOUT_MS);

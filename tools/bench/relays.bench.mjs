@@ -57,6 +57,21 @@ const stream =
     };
   };
 
+/** Many senders share a session, so Events that arrive together can share a write. */
+const broadcast = (via) => async (server) => {
+  await post(server, await createSession(server), SINGLE, size(1000, 1));
+  const session = await createSession(server);
+  const readers = await many(size(100, 2), () => server[via](session));
+  const events = SENDERS * size(20, 2);
+  let sent = 0;
+  return async () => {
+    await many(SENDERS, () => post(server, session, SINGLE, events / SENDERS));
+    sent += events;
+    for (const reader of readers) await reader.until(sent);
+    return events;
+  };
+};
+
 /** The relay finds the session with a filter, as it does for a page. */
 const replay = (shape, times) => async (server) => {
   const session = await createSession(server);
@@ -98,6 +113,8 @@ const TASKS = {
     job: stream({ via: 'ws', senders: 1, consumers: 100, requests: 150 }),
     peers: ['socket.io', 'Nchan'],
   },
+  'From 16 senders to 100 SSE readers': { job: broadcast('sse'), peers: ['better-sse', 'Nchan'] },
+  'From 16 senders to 100 WebSockets': { job: broadcast('ws'), peers: ['socket.io', 'Nchan'] },
   'Replay a session': { job: replay(SINGLE, 10), peers: WITH_HISTORY, targets: { Nchan: 2 } },
   'Replay a session with 4 KB of text': {
     job: replay(WITH_TEXT, 2),

@@ -1,7 +1,7 @@
 // Runs all benchmarks, or those whose name contains an argument, and prints a table at the end.
 //
-//   npm run bench -- [NAME…] [--json FILE] [--smoke] [--list]
-//   npm run bench -- --docs            runs what the performance page shows, and rewrites it
+//   npm run bench -- [NAME…] [--runs N] [--json FILE] [--smoke] [--list]
+//   npm run bench -- --docs            runs what the performance page shows thrice, and rewrites it
 //   npm run bench -- --docs NAME…      repeats only these, and keeps the other results
 //   npm run bench -- --render          rewrites the page from the saved results
 import { spawn, spawnSync } from 'node:child_process';
@@ -21,7 +21,7 @@ import { renderChart } from './lib/chart.mjs';
 import { hasJq, hasOtelcol } from './lib/collectors.mjs';
 import { pickJobs } from './lib/jobs.mjs';
 import { hasNchan } from './lib/relays.mjs';
-import { listBenchmarks, readComparisons, renderPage } from './lib/report.mjs';
+import { combineRuns, listBenchmarks, readComparisons, renderPage } from './lib/report.mjs';
 
 const ROOT = resolve(import.meta.dirname, '../..');
 const PAGE = join(ROOT, 'docs/reference/performance.md');
@@ -41,11 +41,17 @@ const { values: options, positionals: words } = parseArgs({
     json: { type: 'string' },
     list: { type: 'boolean', default: false },
     render: { type: 'boolean', default: false },
+    runs: { type: 'string' },
     smoke: { type: 'boolean', default: false },
   },
 });
 // The page's results have their own file, so that no other run overwrites them.
 const isForPage = (options.docs && !options.smoke) || options.render;
+const runs = Number(options.runs ?? (isForPage ? 3 : 1));
+if (!Number.isInteger(runs) || runs < 1) {
+  console.error('--runs takes a whole number of at least 1');
+  process.exit(2);
+}
 const resultsFile =
   options.json ?? join(import.meta.dirname, isForPage ? 'results-docs.json' : 'results.json');
 
@@ -92,12 +98,23 @@ async function run({ file, folder, name }) {
   return JSON.parse(output).rows.map((row) => ({ ...row, bench: name }));
 }
 
+/** Each run has new processes, whose times differ by more than the rounds within one do. */
+async function repeat(benchmark) {
+  const results = [];
+  while (results.length < runs) {
+    const rows = await run(benchmark);
+    if (rows === undefined) return undefined;
+    results.push(rows);
+  }
+  return runs === 1 ? results[0] : combineRuns(results);
+}
+
 /** Replaces the benchmarks' rows in `results`, which are saved after each one. */
 async function runAll(benchmarks, results) {
   const queue = benchmarks.values();
   const work = async () => {
     for (const benchmark of queue) {
-      const rows = await run(benchmark).catch((error) => console.error(error));
+      const rows = await repeat(benchmark).catch((error) => console.error(error));
       if (rows !== undefined) {
         results.failed = results.failed.filter((name) => name !== benchmark.name);
       }
@@ -165,8 +182,8 @@ function listMissingPeers(benchmarks) {
   const steps = [
     [
       'npm --prefix tools/bench/peers install',
-      has('tools/bench/peers/node_modules/better-sse'),
-      /relays|import|emitter|weida-codec/,
+      has('tools/bench/peers/node_modules/pg-boss'),
+      /durable|relays|import|emitter|weida-codec/,
     ],
     [
       'npm --prefix packages/weida/bench/peers install',

@@ -1,47 +1,17 @@
 // Runs one of the Node servers that the relay is compared with, and sends its port to the parent.
 //
 //   node peer-server.mjs NAME
-import { once } from 'node:events';
-import { createServer } from 'node:http';
-
 import { findPeer } from '@aepkit/bench-kit';
 
+import { serveLines } from './line-server.mjs';
+
 const HOST = '127.0.0.1';
-const NEWLINE = 0x0a;
-
-/** Decodes each line by itself, so that one wide character doesn't slow down the others. */
-function splitLines(body) {
-  const lines = [];
-  for (let start = 0; start < body.length;) {
-    const newline = body.indexOf(NEWLINE, start);
-    const end = newline === -1 ? body.length : newline;
-    lines.push(body.toString('utf8', start, end));
-    start = end + 1;
-  }
-  return lines;
-}
-
-/** Passes the lines of each POST to `publish`, with its path as the channel, and no framework. */
-async function serve(publish, subscribe) {
-  const server = createServer((request, response) => {
-    if (request.method === 'GET') return subscribe(request, response);
-    const chunks = [];
-    request.on('data', (chunk) => chunks.push(chunk));
-    request.on('end', () => {
-      const body = chunks.length === 1 ? chunks[0] : Buffer.concat(chunks);
-      publish(request.url.slice(1), splitLines(body));
-      response.writeHead(202, { 'content-length': 0 }).end();
-    });
-  });
-  await once(server.listen(0, HOST), 'listening');
-  return server;
-}
 
 const SERVERS = {
   /** A batch is one broadcast. Connection state recovery keeps it for a replay. */
   async 'socket.io'() {
     const parse = (line) => JSON.parse(line);
-    const server = await serve((room, lines) => io.to(room).emit('events', lines.map(parse)));
+    const server = await serveLines((room, lines) => io.to(room).emit('events', lines.map(parse)));
     const io = new (findPeer('socket.io').Server)(server, {
       transports: ['websocket'],
       pingInterval: 3_600_000,
@@ -56,7 +26,7 @@ const SERVERS = {
     const { createChannel, createSession } = findPeer('better-sse');
     const channels = {};
     const options = { serializer: (text) => text, sanitizer: (text) => text };
-    const server = await serve(
+    const server = await serveLines(
       (name, lines) => {
         for (const line of lines) channels[name]?.broadcast(line, 'event', { eventId: '1' });
       },

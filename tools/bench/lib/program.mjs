@@ -61,6 +61,11 @@ export function readTreeCpu(pid) {
   }
 }
 
+/** Returns the most memory that a Linux process has had. */
+export function readPeakMb({ pid }) {
+  return (1024 * /VmHWM:\s+(\d+)/.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))[1]) / 1e6;
+}
+
 /** Returns the flags that give a program the heap and the limit of a container. */
 function imitateContainer(memoryMb) {
   return [

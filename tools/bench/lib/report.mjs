@@ -1,5 +1,5 @@
 // Turns the rows of a run into the tables of the performance page, and reads those tables back.
-import { formatValue, relativeSpeed } from '@aepkit/bench-kit';
+import { formatValue, median, relativeSpeed } from '@aepkit/bench-kit';
 
 /** A generated block names its kind and its benchmarks: `<!-- comparisons: relays durable -->`. */
 const BLOCK = /(<!-- (comparisons|figures|machine):(.*?) -->)([^]*?)(<!-- end -->)/g;
@@ -27,6 +27,23 @@ export function readComparisons(page) {
         return { task, peer: head[column + 2], speed: relativeSpeed(figures) };
       }),
     );
+  });
+}
+
+/** Returns each row's medians over several runs, with the range of our cost beside a peer's. */
+export function combineRuns(runs) {
+  return [...Map.groupBy(runs.flat(), ({ row }) => row).values()].map((rows) => {
+    const middle = (read) => median(rows.map(read));
+    const value = middle((row) => row.value);
+    const { comparison, ...row } = rows.toSorted((a, b) => a.value - b.value)[rows.length >> 1];
+    if (comparison === undefined) return { ...row, value };
+    const costs = rows.map((each) => 1 / relativeSpeed(each.comparison));
+    const figures = {
+      ours: middle((each) => each.comparison.ours),
+      theirs: middle((each) => each.comparison.theirs),
+      range: [Math.min(...costs), Math.max(...costs)],
+    };
+    return { ...row, value, comparison: { ...comparison, ...figures } };
   });
 }
 
@@ -66,7 +83,11 @@ function renderComparisons(comparisons) {
   const body = [...Map.groupBy(comparisons, ({ task }) => task)].map(([task, own]) => {
     const cells = peers.map((name) => {
       const found = own.find(({ peer }) => peer === name);
-      return found ? `${round(found.theirs, 3)} (${round(1 / relativeSpeed(found), 2)}×)` : '';
+      if (found === undefined) return '';
+      const costs = new Set(
+        (found.range ?? [1 / relativeSpeed(found)]).map((cost) => round(cost, 2)),
+      );
+      return `${round(found.theirs, 3)} (${[...costs].join('–')}×)`;
     });
     // The page says once that these are processor times.
     return [task, `${round(own[0].ours, 3)} ${own[0].unit.replace(' of CPU', '')}`, ...cells];

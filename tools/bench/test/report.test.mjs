@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 
 import { renderChart } from '../lib/chart.mjs';
 import { pickJobs } from '../lib/jobs.mjs';
-import { listBenchmarks, readComparisons, renderPage } from '../lib/report.mjs';
+import { combineRuns, listBenchmarks, readComparisons, renderPage } from '../lib/report.mjs';
 
 const PAGE = 'Intro\n<!-- comparisons: parse -->\nstale\n<!-- end -->\nOutro';
 const MACHINE = { processors: 2, model: 'M', system: 'Linux', node: 'v24' };
@@ -87,4 +87,16 @@ it('a job is shown against whichever of its peers did best', () => {
 
 it("the chart isn't drawn without a peer, since that might have been the best", () => {
   expect(() => pickJobs([AGAINST_A], JOBS)).toThrow('"Parse" has no result for b');
+});
+
+it('several runs give their medians, and the range of the multiple', () => {
+  const runs = [
+    [1, 4],
+    [3, 4],
+    [2, 5],
+  ].map(([ours, theirs]) => [{ ...toRow({ ours, theirs }), row: 'Parse', value: theirs / ours }]);
+  const page = renderPage(PAGE, { rows: combineRuns(runs) });
+
+  expect(page).toContain('| Parse | 2 ns | 4 (0.25–0.75×) |');
+  expect(readComparisons(page)).toMatchObject([{ speed: 2 }]);
 });

@@ -29,6 +29,8 @@ export interface NatsOptions {
   readonly servers?: 1 | 3;
   /** More lines for each server's configuration file, such as `max_payload: 65536`. */
   readonly config?: string;
+  /** Flushes each message before it's acknowledged. */
+  readonly fsync?: boolean;
   /** Maps a server's cluster port to the one that the others dial, such as a slow proxy's. */
   readonly route?: (port: number) => number | Promise<number>;
 }
@@ -75,7 +77,7 @@ interface StreamsPage {
 /** Starts NATS with JetStream on loopback, in a new folder, and waits until it's ready. */
 export async function startNats(options: NatsOptions = {}): Promise<NatsCluster> {
   if (PROGRAM === undefined) throw new Error('nats-server is not installed');
-  const { servers = 1, config = '', route = (port) => port } = options;
+  const { servers = 1, config = '', fsync = false, route = (port) => port } = options;
   const folder = mkdtempSync(join(tmpdir(), 'aepkit-nats-'));
   const peers = await Promise.all(
     Array.from({ length: servers }, async (_, index) => {
@@ -89,7 +91,9 @@ export async function startNats(options: NatsOptions = {}): Promise<NatsCluster>
         peer.name === name ? [] : `"nats://${peer.address}"`,
       );
       const cluster = `cluster { name: test, listen: "127.0.0.1:${port}", advertise: "${address}", routes: [${routes.join()}] }`;
-      return createMember(PROGRAM, folder, name, `${servers > 1 ? cluster : ''}\n${config}`);
+      const jetstream = `jetstream { store_dir: ${JSON.stringify(join(folder, name))}${fsync ? ', sync_interval: always' : ''} }`;
+      const lines = [jetstream, servers > 1 ? cluster : '', config];
+      return createMember(PROGRAM, folder, name, lines.join('\n'));
     }),
   );
   const running = () => members.filter(({ pid }) => pid !== undefined);
@@ -143,8 +147,7 @@ async function createMember(
   const file = join(folder, `${name}.conf`);
   writeFileSync(
     file,
-    `server_name: ${name}\nlisten: "127.0.0.1:${port}"\nhttp: "127.0.0.1:${httpPort}"
-jetstream { store_dir: ${JSON.stringify(join(folder, name))} }\n${config}\n`,
+    `server_name: ${name}\nlisten: "127.0.0.1:${port}"\nhttp: "127.0.0.1:${httpPort}"\n${config}\n`,
   );
   let child: ChildProcess | undefined;
   let exit: Promise<unknown> | undefined;
