@@ -1,10 +1,13 @@
 // No later file shows that the newest ones are missing, but what they've left behind does.
-import { readdirSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { gunzipSync } from 'node:zlib';
 
 import type { LogOffset } from '@aepkit/hub';
+import { LogError } from '@aepkit/hub/durable';
 import { ignoreErrors } from '@aepkit/utils';
 
+import { splitBatches } from './batches.js';
 import { IndexFile } from './index-file.js';
 import type { Segment } from './segment.js';
 
@@ -13,27 +16,52 @@ const LEFTOVER = /^(\d{10})-([\da-f]{8})[-.].*\b(?:index|jsonl\.\w+)$/;
 
 /** Where the log had got to. */
 export interface Reach {
+  readonly id: string;
   readonly number: number;
   readonly end: LogOffset;
 }
 
-/** Returns undefined unless the log had files with Events after `newest`. */
+interface Leftover extends Omit<Reach, 'end'> {
+  readonly path: string;
+}
+
+/**
+ * Returns undefined unless the log had files with Events after `newest`.
+ *
+ * @throws LogError if it can't tell where they ended, since it would then use their offsets again
+ */
 export function findLostReach(
   folders: readonly string[],
   newest: Segment | undefined,
 ): Reach | undefined {
-  if (newest === undefined) return undefined;
-  const ends = new Map<number, LogOffset | undefined>();
-  for (const folder of folders) {
-    for (const name of ignoreErrors(() => readdirSync(folder)) ?? []) {
-      const [, digits, id = ''] = LEFTOVER.exec(name) ?? [];
-      const number = Number(digits);
-      if (!(number > newest.number && newest.tag.startsWith(id))) continue;
-      const end = name.endsWith('.index') ? IndexFile.readEnd(join(folder, name)) : undefined;
-      ends.set(number, end ?? ends.get(number));
-    }
+  const leftovers = folders
+    .flatMap(listLeftovers)
+    .filter(
+      ({ id, number }) =>
+        newest === undefined || (number > newest.number && newest.tag.startsWith(id)),
+    )
+    .sort((a, b) => b.number - a.number);
+  const [last] = leftovers;
+  if (last === undefined) return undefined;
+  const own = leftovers.filter(({ number }) => number === last.number);
+  const ends = own.flatMap(({ path }) => readEnd(path) ?? []);
+  const archive = own.find(({ path }) => !path.endsWith('.index'));
+  if (ends.length === 0 && archive !== undefined) {
+    const message = `${archive.path} is the store's newest file, and can't be read. Unpack it, or move it away for good`;
+    throw new LogError('corrupt', message);
   }
-  // Without its index, a file's size is unknown, but one offset is enough for a gap.
-  const end = Math.max(...Array.from(ends.values(), (each) => each ?? newest.end + 1));
-  return end > newest.end ? { number: Math.max(...ends.keys()), end } : undefined;
+  const end = Math.max(...ends);
+  return end > (newest?.end ?? 0) ? { id: last.id, number: last.number, end } : undefined;
+}
+
+function listLeftovers(folder: string): Leftover[] {
+  return (ignoreErrors(() => readdirSync(folder)) ?? []).flatMap((name) => {
+    const [, digits, id] = LEFTOVER.exec(name) ?? [];
+    return id === undefined ? [] : { id, number: Number(digits), path: join(folder, name) };
+  });
+}
+
+function readEnd(path: string): LogOffset | undefined {
+  if (path.endsWith('.index')) return IndexFile.readEnd(path);
+  return ignoreErrors(() => [...splitBatches(gunzipSync(readFileSync(path)), 0)].at(-1)?.end ?? 0);
 }

@@ -2,11 +2,13 @@ import {
   appendFileSync,
   copyFileSync,
   mkdirSync,
+  readFileSync,
   renameSync,
   rmSync,
   writeFileSync,
 } from 'node:fs';
 import { basename, join } from 'node:path';
+import { gzipSync } from 'node:zlib';
 
 import type { ReplayFrom, ReplayHint } from '@aepkit/hub';
 import { replayRemaining } from '@aepkit/hub/internal';
@@ -33,8 +35,13 @@ async function fill() {
   }
   const paths = store.files();
   function archive(index: number, to = `${paths[index]}.gz`) {
-    renameSync(paths[index]!, to);
-    return () => renameSync(to, paths[index]!);
+    const aside = `${store.path}.${index}`;
+    writeFileSync(to, gzipSync(readFileSync(paths[index]!)));
+    renameSync(paths[index]!, aside);
+    return () => {
+      rmSync(to);
+      renameSync(aside, paths[index]!);
+    };
   }
   const dropIndex = () => rmSync(join(store.path, 'index'), { recursive: true });
   return { ...store, open, log, cursors, paths, warnings, archive, dropIndex };
@@ -116,6 +123,33 @@ it('a newest file that has only left its index is a gap at every later start', a
   await (await open()).close();
   const again = await open();
   expect([again.offset(), await again.findLoss(6), warnings.length]).toEqual([8, 8, 2]);
+});
+
+it.each([[[4]], [[0, 1, 2, 3, 4]]])(
+  'the offsets of the archived files %j are not used again, even without an index',
+  async (indexes) => {
+    const { log, cursors, open, archive, dropIndex } = await fill();
+    await log.close();
+    const restores = indexes.map((index) => archive(index));
+    dropIndex();
+    const without = await open();
+    await without.append([event(8, { session: 'c/s' })]);
+    const cursor = without.cursor();
+    await without.close();
+    for (const restore of restores) restore();
+    const again = await open();
+    expect(await read(again)).toEqual(range(0, 9));
+    expect(await again.resolveCursor(cursor)).toEqual({ offset: 9, hasGap: false });
+    expect(await again.resolveCursor(cursors[4]!)).toEqual({ offset: 8, hasGap: false });
+  },
+);
+
+it("a newest file in an archive that can't be read stops the start", async () => {
+  const { log, paths, open, dropIndex } = await fill();
+  await log.close();
+  renameSync(paths[4]!, `${paths[4]}.zst`);
+  dropIndex();
+  await expect(open()).rejects.toThrow("newest file, and can't be read. Unpack it");
 });
 
 it('a missing file is warned of although nobody reads', async () => {
