@@ -55,7 +55,7 @@ describe.each([
     pass(10_000);
     const second = startWorker(url());
     expect(await second.next()).toBe('waiting');
-    pass(4000);
+    pass(5000);
     expect([await second.next(), await second.next()]).toEqual(['a', 'b']);
     freeze.mockRestore();
     expect([await frozen.next(), await frozen.next()]).toEqual(['lost', 'waiting']);
@@ -118,7 +118,7 @@ it('a hold lasts as long as was asked, counted from the last save', async () => 
   expect(await call('POST', 'w', {})).toMatchObject({ error: 'name-held' });
   expect(await call('PUT', 'w', { id })).toMatchObject({ error: 'name-held' });
   expect(await call('POST', 'w', { holder: 'b', wait: true })).toMatchObject({ status: 202 });
-  pass(4000);
+  pass(5000);
   expect(await call('POST', 'w', { holder: 'b', wait: true })).toMatchObject({ id });
 });
 

@@ -113,6 +113,14 @@ export class Context {
     if (!this.stdout.write(text)) await once(this.stdout, 'drain', { signal });
   }
 
+  /** Like {@link print}, but waits until the line has left this process. */
+  printThrough(line: string): Promise<void> {
+    this.flush();
+    return new Promise((resolve, reject) => {
+      this.stdout.write(`${line}\n`, (error) => (error ? reject(error) : resolve()));
+    });
+  }
+
   /**
    * Like {@link print}, but lines share one write until the program next waits for something. Call
    * {@link flush} after the last one.

@@ -67,7 +67,7 @@ export class SessionSecrets {
   #trim(measure: (sessions: Sessions) => number, limit: number): void {
     const senders = [...this.#remoteSessions];
     while (senders.reduce((sum, [, sessions]) => sum + measure(sessions), 0) > limit) {
-      const [sender, sessions] = senders.reduce((a, b) => (measure(b[1]) > measure(a[1]) ? b : a));
+      const [sender, sessions] = senders.reduce((a, b) => (measure(b[1]) < measure(a[1]) ? a : b));
       const [idlest = ''] = sessions.keys();
       sessions.delete(idlest);
       if (sessions.size === 0) this.#remoteSessions.delete(sender);

@@ -81,7 +81,7 @@ it.each([
   expect(onOutage).toHaveBeenCalledOnce();
   expect(await settle(one.open({ holder: 'b' }))).toBeUndefined();
   await settle(two.open({ holder: 'b' }));
-  await clock.advance(4000);
+  await clock.advance(5000);
   const admitted = await settle(
     Promise.all([two.open({ holder: 'b' }), two.open({ holder: 'c' })]),
   );

@@ -41,6 +41,12 @@ export class GapReporter {
     }
   }
 
+  /** Nothing else would tell a consumer without cursors. */
+  reportHole(): void {
+    this.#isAfterGap = true;
+    for (const subscription of this.#subscriptions) this.#host.writer.sendGap(subscription);
+  }
+
   /** Sends the markers that have to precede these Events. */
   reportBefore({ batch }: QueuedBatch): void {
     this.#isAfterGap = false;

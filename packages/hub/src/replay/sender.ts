@@ -64,7 +64,7 @@ export class ReplaySender {
       // A cursor issued by another process can be ahead of this one.
       if (from === undefined || this.#countOffsets(from) <= 0) return 0;
       const hasHole = this.#findHole(from);
-      if (hasHole !== undefined && (await hasHole)) this.#gaps.report({ type: 'loss' });
+      if (hasHole !== undefined && (await hasHole)) this.#gaps.reportHole();
       await this.#sendInTurns(from);
       if (this.isStopped()) return 0;
       this.#gaps.finish();

@@ -132,7 +132,9 @@ export class ReplayWrites {
   }
 
   #take(marker?: Notice, ends?: Write['ends']): Write {
-    if (marker !== undefined) this.#offset = marker.type === 'loss' ? marker.offset : undefined;
+    // A loss is placed before the next Event, which may be someone else's.
+    const hasPlace = marker?.type === 'loss' && this.#principal.only === undefined;
+    if (marker !== undefined) this.#offset = hasPlace ? marker.offset : undefined;
     const start = this.#start;
     this.#start = undefined;
     this.#writeChars = 0;

@@ -6,7 +6,7 @@ const STANDBY_EXPIRY_MS = 8000;
 /** They have to fit into a text of the log's `names`. More can wait, but aren't counted. */
 const MAX_STANDBYS = 16;
 /** After an outage every hold looks expired, so its holder gets this long to renew it. */
-const GRACE_MS = 4000;
+const GRACE_MS = 5000;
 
 type Standby = readonly [holder: string, seenAt: number];
 

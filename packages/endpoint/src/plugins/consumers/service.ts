@@ -54,7 +54,12 @@ export class Consumers {
     select(interest, caller);
     const key = await this.#findKey(name, caller);
     const result = await this.registry.update(key, async (stored) => {
-      assertOwn(name, stored, caller, 'Choose another name, or delete it with that token');
+      assertOwn(
+        name,
+        stored,
+        caller,
+        `Choose another name, or have the owner run: aep consumers delete ${key}`,
+      );
       assertSameInterest(name, stored, interest);
       const mayWait = wait && holder !== undefined;
       if (stored.holder === holder || (mayWait ? isFree(stored) : !isHeld(stored))) {
