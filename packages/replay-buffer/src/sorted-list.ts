@@ -11,6 +11,8 @@ const CHUNK_ITEMS = 512;
 export class SortedList<T> {
   readonly #compare: (a: T, b: T) => number;
   readonly #chunks: T[][] = [];
+  /** Empty slots at the start of the first chunk, since an array's own `shift` is slow. */
+  #shifted = 0;
   size = 0;
 
   constructor(compare: (a: T, b: T) => number) {
@@ -18,7 +20,7 @@ export class SortedList<T> {
   }
 
   get first(): T | undefined {
-    return this.#chunks[0]?.[0];
+    return this.#chunks[0]?.[this.#shifted];
   }
 
   get last(): T | undefined {
@@ -37,11 +39,13 @@ export class SortedList<T> {
 
   /** Removes and returns the first item. */
   shift(): T | undefined {
-    const head = this.#chunks[0];
-    const item = head?.shift();
-    if (head === undefined || item === undefined) return undefined;
+    const head: (T | undefined)[] | undefined = this.#chunks[0];
+    if (head === undefined) return undefined;
+    const item = head[this.#shifted];
+    head[this.#shifted] = undefined;
+    this.#shifted += 1;
     this.size -= 1;
-    if (head.length === 0) this.#chunks.shift();
+    if (2 * this.#shifted >= head.length) this.#compact();
     return item;
   }
 
@@ -85,9 +89,19 @@ export class SortedList<T> {
 
   /** Locates the first item for which `isBefore` is false. */
   #locate(isBefore: (item: T) => boolean): { chunkIndex: number; chunk: T[]; index: number } {
+    this.#compact();
     const chunkIndex = lowerBound(this.#chunks, (items) => isBefore(items.at(-1) as T));
     const chunk = this.#chunks[chunkIndex] ?? [];
     return { chunkIndex, chunk, index: lowerBound(chunk, isBefore) };
+  }
+
+  /** Removes the empty slots, and the first chunk if that leaves nothing. */
+  #compact(): void {
+    if (this.#shifted === 0) return;
+    const head = this.#chunks[0];
+    if (head?.length === this.#shifted) this.#chunks.shift();
+    else head?.splice(0, this.#shifted);
+    this.#shifted = 0;
   }
 
   #insert(item: T): void {
@@ -100,6 +114,7 @@ export class SortedList<T> {
 
   /** The list must not change during iteration. */
   *[Symbol.iterator](): Generator<T, void, void> {
+    this.#compact();
     for (const chunk of this.#chunks) yield* chunk;
   }
 }
