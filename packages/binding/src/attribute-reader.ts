@@ -19,12 +19,17 @@ const NUMBERS = new Map(
   CORE_ATTRIBUTES.map((name, number) => [Buffer.from(`${name}":`).readInt32LE(), number]),
 );
 
-/** A core attribute with a string, from its name's opening quote to its value's closing one. */
-interface Member {
-  readonly start: number;
-  readonly length: number;
-  readonly value: string;
-}
+/** A longer member is decoded each time. */
+const MAX_KEPT_BYTES = 256;
+
+/**
+ * The last string of each core attribute, with a copy of its bytes, from the name's opening quote
+ * to the value's closing one. Most repeat from one Event to the next, even in another request, and
+ * comparing bytes beats decoding them.
+ */
+const keptBytes = new DataView(new ArrayBuffer(CORE_ATTRIBUTES.length * MAX_KEPT_BYTES));
+const keptLengths = new Int32Array(CORE_ATTRIBUTES.length);
+const keptValues = CORE_ATTRIBUTES.map(() => '');
 
 /**
  * Reads the members of Events from valid UTF-8, without checking AEP's rules. Like its
@@ -35,8 +40,6 @@ export class AttributeReader {
   containers = 0;
   readonly #bytes: Buffer;
   readonly #scanner: JsonScanner;
-  /** Most attributes repeat from one Event to the next, and comparing bytes beats decoding them. */
-  readonly #previous = new Array<Member | undefined>(CORE_ATTRIBUTES.length);
   #core: unknown[] = [];
   #extensions: Record<string, unknown> | undefined;
   /** What `#readValue` has found. */
@@ -60,7 +63,8 @@ export class AttributeReader {
     while (at < end && bytes[at] === COMMA);
     if (at + 1 !== end || bytes[at] !== CLOSE_BRACE) return undefined;
     const attributes = toObject(this.#core);
-    return Object.assign(attributes, this.#extensions);
+    const extensions = this.#extensions as object | undefined;
+    return extensions === undefined ? attributes : Object.assign(attributes, extensions);
   }
 
   /** Returns the position after the member, or the end of the buffer to give up. */
@@ -69,11 +73,9 @@ export class AttributeReader {
     const scanner = this.#scanner;
     if (start + 5 > bytes.length) return bytes.length;
     const number = NUMBERS.get(scanner.view.getInt32(start + 1, true));
-    const previous = number === undefined ? undefined : this.#previous[number];
-    if (number !== undefined && previous !== undefined && this.#repeats(previous, start)) {
-      return this.#setCore(number, previous.value) ? start + previous.length : bytes.length;
-    }
-    return this.#readNewMember(start, number);
+    const length = number === undefined ? 0 : this.#matchKept(number, start);
+    if (number === undefined || length === 0) return this.#readNewMember(start, number);
+    return this.#setCore(number, keptValues[number]) ? start + length : bytes.length;
   }
 
   /** @param number the core attribute that the name starts like */
@@ -97,20 +99,37 @@ export class AttributeReader {
         ? end
         : bytes.length;
     }
-    if (typeof value === 'string') this.#previous[number] = { start, length: end - start, value };
+    if (typeof value === 'string') this.#keep(number, start, end, value);
     return this.#setCore(number, value) ? end : bytes.length;
   }
 
-  #repeats({ start, length }: Member, at: number): boolean {
+  /** Returns the length of an attribute's kept member if that's what comes next, or else 0. */
+  #matchKept(number: number, start: number): number {
     const { view } = this.#scanner;
-    if (at + length > this.#bytes.length) return false;
+    const length = keptLengths[number] ?? 0;
+    if (length === 0 || start + length > this.#bytes.length) return 0;
+    const kept = number * MAX_KEPT_BYTES;
     // The end differs most often. Checking it first also covers what the loop leaves over.
     const last = length - 4;
-    if (view.getInt32(start + last, true) !== view.getInt32(at + last, true)) return false;
-    for (let offset = 0; offset < last; offset += 4) {
-      if (view.getInt32(start + offset, true) !== view.getInt32(at + offset, true)) return false;
+    if (keptBytes.getInt32(kept + last, true) !== view.getInt32(start + last, true)) return 0;
+    for (let at = 0; at < last; at += 4) {
+      if (keptBytes.getInt32(kept + at, true) !== view.getInt32(start + at, true)) return 0;
     }
-    return true;
+    return length;
+  }
+
+  #keep(number: number, start: number, end: number, value: string): void {
+    const { view } = this.#scanner;
+    const length = end - start;
+    if (length > MAX_KEPT_BYTES) return;
+    const kept = number * MAX_KEPT_BYTES;
+    const last = length - 4;
+    for (let at = 0; at < last; at += 4) {
+      keptBytes.setInt32(kept + at, view.getInt32(start + at, true), true);
+    }
+    keptBytes.setInt32(kept + last, view.getInt32(start + last, true), true);
+    keptLengths[number] = length;
+    keptValues[number] = value;
   }
 
   #readData(start: number): number {

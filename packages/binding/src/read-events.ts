@@ -45,10 +45,12 @@ export async function readEvents(
   const bytes =
     transfer === true ? Buffer.from(body.buffer, body.byteOffset, body.length) : Buffer.from(body);
   const spans = splitBody(bytes, shape, limits);
-  const parse = () => parseLines(bytes, spans, { shape, limits });
-  const events = await (isDense(bytes, spans) ? denseBodyQueue(parse) : parse());
+  const parser = new BodyParser(bytes, spans, shape, limits);
+  // A body that's parsed without yielding can't overlap with another, so it needs no queue.
+  if ((spans.at(-1)?.start ?? 0) < YIELD_BYTES) parser.parseSome();
+  else await (isDense(bytes) ? denseBodyQueue(() => parser.parseAll()) : parser.parseAll());
   try {
-    await store(events);
+    await store(parser.events);
     return spans.length;
   } catch (error) {
     const index = error instanceof RouteError ? error.members.index : undefined;
@@ -57,10 +59,8 @@ export async function readEvents(
   }
 }
 
-/** A body that's parsed without yielding can't overlap with another, so it needs no queue. */
-function isDense(bytes: Buffer, spans: readonly LineSpan[]): boolean {
-  const willYield = (spans.at(-1)?.start ?? 0) >= YIELD_BYTES;
-  return willYield && jsonWeight(bytes.toString('latin1')) > bytes.length;
+function isDense(bytes: Buffer): boolean {
+  return jsonWeight(bytes.toString('latin1')) > bytes.length;
 }
 
 function locate(error: unknown, location: EventLocation, detail?: string): RouteError {
@@ -71,43 +71,66 @@ function locate(error: unknown, location: EventLocation, detail?: string): Route
   });
 }
 
-async function parseLines(
-  bytes: Buffer,
-  spans: readonly LineSpan[],
-  { shape, limits }: Omit<ReadEventsOptions, 'store'>,
-): Promise<WireEvent[]> {
-  const lines = new EventBytes(bytes);
-  const events: WireEvent[] = [];
-  const sessions = new Set<string>();
-  // A value takes at least two bytes, so most batches are too short to need a count.
-  const shouldCountValues = bytes.length > 2 * MAX_BATCH_VALUES;
-  let valueCount = 0;
-  let lastYieldOffset = 0;
-  for (const span of spans) {
-    if (span.start - lastYieldOffset >= YIELD_BYTES) {
-      lastYieldOffset = span.start;
-      await setImmediate();
+/** Parses a body's lines, and enforces the limits that only their content can exceed. */
+class BodyParser {
+  readonly events: WireEvent[] = [];
+  readonly #lines: EventBytes;
+  readonly #spans: readonly LineSpan[];
+  readonly #shape: BodyShape;
+  readonly #maxSessions: number;
+  /** Undefined if there are too few Events to exceed the limit. */
+  readonly #sessions: Set<string> | undefined;
+  readonly #shouldCountValues: boolean;
+  #valueCount = 0;
+
+  constructor(bytes: Buffer, spans: readonly LineSpan[], shape: BodyShape, limits: Limits) {
+    this.#lines = new EventBytes(bytes);
+    this.#spans = spans;
+    this.#shape = shape;
+    this.#maxSessions = limits.maxBatchSessions;
+    this.#sessions = spans.length > this.#maxSessions ? new Set() : undefined;
+    // A value takes at least two bytes, so most batches are too short to need a count.
+    this.#shouldCountValues = bytes.length > 2 * MAX_BATCH_VALUES;
+  }
+
+  async parseAll(): Promise<void> {
+    while (this.parseSome()) await setImmediate();
+  }
+
+  /** Parses the lines that start in the next {@link YIELD_BYTES}. Returns whether any are left. */
+  parseSome(): boolean {
+    const { events } = this;
+    let span = this.#spans[events.length];
+    const end = (span?.start ?? 0) + YIELD_BYTES;
+    for (; span !== undefined && span.start < end; span = this.#spans[events.length]) {
+      const wire = this.#parse(span);
+      events.push(wire);
+      this.#count(wire);
     }
-    let wire: WireEvent;
+    return span !== undefined;
+  }
+
+  #parse({ start, end, line }: LineSpan): WireEvent {
     try {
-      wire = lines.parse(span.start, span.end);
+      return this.#lines.parse(start, end);
     } catch (error) {
       // A single Event may be indented.
-      const isLine = shape === 'batch' && error instanceof EnvelopeError;
-      const location = { index: events.length, line: span.line };
+      const isLine = this.#shape === 'batch' && error instanceof EnvelopeError;
+      const location = { index: this.events.length, line };
       throw locate(error, location, isLine ? describeLineError(error) : undefined);
     }
-    events.push(wire);
-    if (shouldCountValues) valueCount += countJsonValues(wire.json);
-    if (valueCount > MAX_BATCH_VALUES) {
+  }
+
+  #count(wire: WireEvent): void {
+    if (this.#shouldCountValues) this.#valueCount += countJsonValues(wire.json);
+    if (this.#valueCount > MAX_BATCH_VALUES) {
       throw tooLarge('too-many-values', `the batch has more than ${MAX_BATCH_VALUES} JSON values`);
     }
+    if (this.#sessions === undefined) return;
     const { session } = attributesOf(wire);
-    if (session !== undefined) sessions.add(session);
-    if (sessions.size > limits.maxBatchSessions) {
-      const detail = `the batch spans more than ${limits.maxBatchSessions} sessions. Send it in parts`;
+    if (session !== undefined && this.#sessions.add(session).size > this.#maxSessions) {
+      const detail = `the batch spans more than ${this.#maxSessions} sessions. Send it in parts`;
       throw tooLarge('too-many-sessions', detail);
     }
   }
-  return events;
 }

@@ -1,5 +1,5 @@
 import { parseEvent, type WireEvent } from '@aepkit/envelope';
-import { detach, textOf, weightOf } from '@aepkit/envelope/internal';
+import { attributesOf, detach, textOf, weightOf } from '@aepkit/envelope/internal';
 import { jsonWeight } from '@aepkit/utils';
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
@@ -158,4 +158,29 @@ it.each(['x', 'é', '日本 😀'])('a detached Event no longer depends on its b
   expect(weightOf(wire)).toBe(weight);
   expect(joinParts(['<', textOf(wire), '>']).toString()).toBe(`<${line}>`);
   expect(wire.json).toBe(line);
+});
+
+it('a reused buffer never gives an Event the attributes of an earlier one', () => {
+  const bytes = Buffer.alloc(1000);
+  // These lengths surround the limit for an attribute that's remembered.
+  for (const length of [1, 2, 3, 4, 5, 243, 244, 245, 300]) {
+    const plain = 'a'.repeat(length);
+    const changed = Array.from(plain, (_, at) => `${plain.slice(0, at)}b${plain.slice(at + 1)}`);
+    for (const session of changed.flatMap((other) => [plain, plain, other])) {
+      const end = bytes.write(withData('{}').replace('"s1"', `"${session}","run":"r1"`));
+      const wire = new EventBytes(bytes).prove(0, end);
+      expect(wire && attributesOf(wire)).toMatchObject({ session, run: 'r1' });
+    }
+  }
+});
+
+it('in a buffer with other text, both ASCII and the rest are detached intact', () => {
+  const [first, second] = [withData('{}').replace('ö', 'o'), withData('{}')];
+  const bytes = Buffer.from(`${first}\n${second}`);
+  const lines = new EventBytes(bytes);
+  const wires = [lines.parse(0, first.length), lines.parse(first.length + 1, bytes.length)];
+  wires.forEach(detach);
+  bytes.fill(0);
+  expect(wires.map((wire) => typeof textOf(wire))).toEqual(['string', 'object']);
+  expect(wires.map(({ json }) => json)).toEqual([first, second]);
 });
