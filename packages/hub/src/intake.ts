@@ -49,7 +49,7 @@ export class Intake {
     try {
       const events = toBatch(input);
       const bytes = checkBatch(this.#hub, events, from);
-      const peer = from.via === 'connection' ? from.connection : undefined;
+      const peer = peerOf(from);
       const [first] = events;
       // Skip `from.accepted`: the command isn't in the log yet, so the next batch could overtake
       // it.
@@ -62,11 +62,10 @@ export class Intake {
       this.#owners?.admit(events, sender, this.#hub.options.commands);
       this.#sources.admit(events, sender.name);
       if (peer !== undefined) this.#claim(events, peer, sender);
-      const append = (): Promise<IngestReceipt> => this.#append(events, from, sender, peer);
       const receipt =
         events.length === 0
           ? Promise.resolve({ admissions: [] })
-          : this.#trackCommit(append, from.principal, bytes);
+          : this.#append(events, from, sender, bytes);
       // A durable log can fail one commit and succeed with the next, so pipelining could reorder a
       // session. So can redaction.
       const mayFail =
@@ -75,7 +74,7 @@ export class Intake {
       return receipt;
     } catch (error) {
       this.#hub.counters.rejected++;
-      throw error;
+      return Promise.reject(error as Error);
     }
   }
 
@@ -98,17 +97,22 @@ export class Intake {
     events: readonly WireEvent[],
     from: Ingress,
     sender: Sender,
-    peer: PeerConnection | undefined,
+    bytes: number,
   ): Promise<IngestReceipt> {
+    const settle = this.#startCommit(from.principal, bytes);
     try {
       return { admissions: await this.#beforeStore.append(events, from, sender) };
     } catch (error) {
+      const peer = peerOf(from);
       for (const session of error instanceof HubError ? error.sessions : []) {
         notifyCommands(this.#hub, peer, (commands, claimant) =>
           commands.unclaim?.(claimant, session),
         );
       }
+      this.#hub.counters.rejected++;
       throw error;
+    } finally {
+      settle();
     }
   }
 
@@ -132,15 +136,18 @@ export class Intake {
     bytes: number,
     refund: () => void,
   ): Promise<IngestReceipt> {
-    const route = (): Promise<Routed | Refused> =>
-      this.#route(command, from).catch((error: unknown) => {
-        if (error instanceof HubError) throw error;
+    const settle = this.#startCommit(from.principal, bytes);
+    const result = await this.#route(command, from)
+      .catch((error: unknown) => {
+        if (error instanceof HubError) {
+          this.#hub.counters.rejected++;
+          throw error;
+        }
         reportIncident(this.#hub, { type: 'commands-failed', connection: from.id, error });
         return ROUTING_FAILED;
-      });
-    const result = await this.#trackCommit(route, from.principal, bytes).finally(
-      this.routings.add(),
-    );
+      })
+      .finally(settle)
+      .finally(this.routings.add());
     if (result.type === 'routed') return { admissions: result.admissions };
     // Clients retry these by themselves. Other refusals may have cost a shared log a write.
     if (result.code === 'no-route' || result.code === 'ambiguous') refund();
@@ -148,21 +155,20 @@ export class Intake {
     throw rejectedCommand(result.code, result.detail);
   }
 
-  /** Runs a commit, charging its bytes to the caller while it's in flight. */
-  async #trackCommit<T>(commit: () => Promise<T>, caller: Principal, bytes: number): Promise<T> {
+  /** Charges a commit's bytes to the caller, until the returned function is called. */
+  #startCommit(caller: Principal, bytes: number): () => void {
     const { counters, uncommitted } = this.#hub;
     const release = uncommitted.take(caller, bytes);
     const settle = this.commits.add();
     counters.uncommittedBytes += bytes;
-    try {
-      return await commit();
-    } catch (error) {
-      counters.rejected++;
-      throw error;
-    } finally {
+    return () => {
       release();
       counters.uncommittedBytes -= bytes;
       settle();
-    }
+    };
   }
+}
+
+function peerOf(from: Ingress): PeerConnection | undefined {
+  return from.via === 'connection' ? from.connection : undefined;
 }

@@ -7,11 +7,13 @@ export interface Resolvers<T> {
 
 /** `Promise.withResolvers`, which Node 20 lacks. */
 export function withResolvers<T = void>(): Resolvers<T> {
-  let settlers!: Omit<Resolvers<T>, 'promise'>;
-  const promise = new Promise<T>((resolve, reject) => {
-    settlers = { resolve, reject };
+  let resolve!: Resolvers<T>['resolve'];
+  let reject!: Resolvers<T>['reject'];
+  const promise = new Promise<T>((onValue, onError) => {
+    resolve = onValue;
+    reject = onError;
   });
-  return { promise, ...settlers };
+  return { promise, resolve, reject };
 }
 
 /** Lets tasks wait until another task wakes them. */
