@@ -69,10 +69,15 @@ function admitNumbered(
     position,
     offset: contents.offset + 1,
     copy: contents.options.copy,
+    texts: contents.texts,
     type: contents.types.intern(type),
   });
-  if (isPassive && !hasRoomFor(contents, event, buffer)) return 'unbuffered';
+  if (isPassive && !hasRoomFor(contents, event, buffer)) {
+    event.release(contents.texts);
+    return 'unbuffered';
+  }
   if (event.bytes + sessionBytes(owner) > contents.maxEventBytes) {
+    event.release(contents.texts);
     // An Event that is too large counts as evicted, with all before it. Otherwise a replay would
     // return those and skip it silently.
     if (buffer === undefined) contents.evicted.remember(owner, position);
@@ -146,6 +151,7 @@ function admitForeign(
     share,
     offset: contents.offset + 1,
     copy: contents.options.copy,
+    texts: contents.texts,
   });
   contents.addForeign(event);
   makeRoomForForeign(contents, event, attributesOf(wire).type);

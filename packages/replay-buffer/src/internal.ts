@@ -7,3 +7,4 @@ export {
   SessionReplay,
   type SessionStart,
 } from './session-replay.js';
+export type { TextStore } from './stored-text.js';

@@ -90,7 +90,7 @@ export class SessionBuffer {
   }
 }
 
-interface ForeignOptions extends Pick<StoreOptions, 'offset' | 'copy'> {
+interface ForeignOptions extends Pick<StoreOptions, 'offset' | 'copy' | 'texts'> {
   readonly session: string;
   readonly buffer: SessionBuffer | undefined;
   readonly share: Share;
