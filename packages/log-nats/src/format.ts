@@ -2,11 +2,14 @@
 // published first, in parts, and the message that counts then lists their sequence numbers.
 import { randomBytes } from 'node:crypto';
 
+import { EventBytes, type FramePart, joinParts } from '@aepkit/binding/internal/node';
 import type { WireEvent } from '@aepkit/envelope';
+import { attributesOf, textOf } from '@aepkit/envelope/internal';
 import type { Admission, Loss } from '@aepkit/hub';
 import { storedEvent } from '@aepkit/hub/internal';
 import { isObject, tryParseJson } from '@aepkit/utils';
 
+import type { Ids } from './stored-ids.js';
 import type { Stream, Subject } from './stream.js';
 
 /** Message `n` has the offsets up to `n * SLOTS`, so they're the same in every process. */
@@ -17,6 +20,17 @@ export const NO_TAG = '0';
 
 const NEWLINE = 10;
 const TIME_DIGITS = 12;
+/** As a string, it would cost two calls into Node for each Event. */
+const LINE_END: FramePart = {
+  length: 1,
+  weight: 1,
+  toString: () => '\n',
+  toDetached: () => '\n',
+  copyTo(target, offset) {
+    target[offset] = NEWLINE;
+    return 1;
+  },
+};
 
 export interface Label {
   readonly type: Subject;
@@ -62,11 +76,17 @@ export function timeOfTag(tag: string): number {
 }
 
 /** Returns the sequence number of the message that counts. */
-export async function publish(stream: Stream, label: Label, content: Buffer): Promise<number> {
+export async function publish(
+  stream: Stream,
+  label: Label,
+  texts: readonly FramePart[],
+): Promise<number> {
+  const { capacity } = stream.connection;
+  const whole = joinParts([`${JSON.stringify(label)}\n`, ...texts]);
+  const content = afterLabel(whole);
+  if (content.length <= capacity) return await stream.publish(label.type, whole);
   const send = (own: Label, bytes: Buffer): Promise<number> =>
     stream.publish(own.type, Buffer.concat([Buffer.from(`${JSON.stringify(own)}\n`), bytes]));
-  const { capacity } = stream.connection;
-  if (content.length <= capacity) return await send(label, content);
   const parts: number[] = [];
   for (let at = 0; at < content.length; at += capacity) {
     parts.push(await send({ type: 'part', tag: label.tag }, content.subarray(at, at + capacity)));
@@ -80,20 +100,24 @@ export function readLabel(data: Buffer): Label | undefined {
   return isObject(label) && typeof label.tag === 'string' ? (label as unknown as Label) : undefined;
 }
 
-/** Returns undefined if a part is gone. */
+/** Returns the content in its parts, or undefined if one is gone. */
 export async function readContent(
   stream: Stream,
   label: Label,
   data: Buffer,
-): Promise<Buffer | undefined> {
-  if (label.hasParts !== true) return afterLabel(data);
+): Promise<Buffer[] | undefined> {
+  if (label.hasParts !== true) return [afterLabel(data)];
   const parts: Buffer[] = [];
   for (const seq of JSON.parse(afterLabel(data).toString()) as number[]) {
     const part = await stream.get(seq);
     if (part === undefined || readLabel(part)?.tag !== label.tag) return undefined;
     parts.push(afterLabel(part));
   }
-  return Buffer.concat(parts);
+  return parts;
+}
+
+export function joinContent(parts: readonly Buffer[]): Buffer {
+  return (parts.length === 1 ? parts[0] : undefined) ?? Buffer.concat(parts);
 }
 
 function afterLabel(data: Buffer): Buffer {
@@ -101,35 +125,57 @@ function afterLabel(data: Buffer): Buffer {
 }
 
 /** The first line is the commit without its Events, which follow unchanged, one to a line. */
-export function encodeCommit(commit: Commit): Buffer {
+export function encodeCommit(commit: Commit): FramePart[] {
   const batches = commit.batches.map((batch) => ({ ...batch, events: undefined }));
-  const texts = commit.batches.flatMap(({ events }) => events.map(({ json }) => json));
-  return Buffer.from([JSON.stringify({ ...commit, batches }), ...texts, ''].join('\n'));
+  const texts: FramePart[] = [`${JSON.stringify({ ...commit, batches })}\n`];
+  for (const { events } of commit.batches) {
+    for (const wire of events) texts.push(textOf(wire), LINE_END);
+  }
+  return texts;
 }
 
+/** The Events stay in `content`, so `detach` one that's kept without the others. */
 export function decodeCommit(content: Buffer): Commit {
-  let start = 0;
-  // Each line is decoded separately, so that one Event doesn't keep the others in memory.
-  const nextLine = (): string => {
-    const end = content.indexOf(NEWLINE, start);
-    const line = content.toString('utf8', start, end);
-    start = end + 1;
-    return line;
+  const bytes = new EventBytes(content);
+  let end = content.indexOf(NEWLINE);
+  const commit = JSON.parse(content.toString('utf8', 0, end)) as Commit;
+  const nextEvent = (): WireEvent => {
+    const start = end + 1;
+    end = content.indexOf(NEWLINE, start);
+    return bytes.prove(start, end) ?? storedEvent(content.toString('utf8', start, end));
   };
-  const commit = JSON.parse(nextLine()) as Commit;
   const batches = commit.batches.map((batch) => ({
     ...batch,
-    events: batch.admissions.map(() => storedEvent(nextLine())),
+    events: batch.admissions.map(nextEvent),
   }));
   return { ...commit, batches };
 }
 
+/** Returns the ids of the Events that have an admission, by source. */
+export function findIds({ batches }: Commit, admission: Admission): Ids {
+  const bySource = new Map<string, string[]>();
+  for (const { admissions, events } of batches) {
+    events.forEach((wire, index) => {
+      if (admissions[index] !== admission) return;
+      const { source, id } = attributesOf(wire);
+      if (typeof source !== 'string') throw new TypeError('a line of the commit is not an Event');
+      const ids = bySource.get(source);
+      if (ids === undefined) bySource.set(source, [id]);
+      else ids.push(id);
+    });
+  }
+  return bySource;
+}
+
 export function toRows(seq: number, { batches }: Commit): Row[] {
   let offset = seq * SLOTS - batches.reduce((sum, { events }) => sum + events.length, 0);
-  return batches.flatMap(({ sender, admissions, events }) =>
-    events.map((wire, index) => {
+  // `flatMap` takes several times as long.
+  const rows: Row[] = [];
+  for (const { sender, admissions, events } of batches) {
+    events.forEach((wire, index) => {
       offset += 1;
-      return { wire, sender, admission: admissions[index] ?? 'admitted', offset };
-    }),
-  );
+      rows.push({ wire, sender, admission: admissions[index] ?? 'admitted', offset });
+    });
+  }
+  return rows;
 }

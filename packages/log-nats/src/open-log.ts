@@ -1,6 +1,7 @@
 import { dedupeKey, type WireEvent } from '@aepkit/envelope';
+import { detach } from '@aepkit/envelope/internal';
 import type { CommittedBatch, EventLog, Follower, Original } from '@aepkit/hub';
-import { holdLease } from '@aepkit/hub/durable';
+import { attributesOf, holdLease } from '@aepkit/hub/durable';
 import { addListener, checkOptionNames, type OptionNames } from '@aepkit/utils';
 
 import { Connection } from './connection.js';
@@ -106,14 +107,16 @@ function createLog(reader: Reader, state: State, settings: Settings): NatsLog {
   async function findOriginal({ event }: WireEvent): Promise<Original | undefined> {
     await reader.sync();
     const key = dedupeKey(event);
-    const seq = reader.view.findStored(key, stream.first);
+    const seq = reader.view.findStored(event, stream.first);
     if (seq === undefined) return undefined;
     const commit = await entries.get(seq);
     const rows = commit === undefined ? [] : toRows(seq, commit);
     const row = rows.find(
-      (each) => each.admission === 'admitted' && dedupeKey(each.wire.event) === key,
+      (each) => each.admission === 'admitted' && dedupeKey(attributesOf(each.wire)) === key,
     );
-    return row === undefined ? {} : { wire: row.wire, sender: row.sender };
+    if (row === undefined) return {};
+    detach(row.wire);
+    return { wire: row.wire, sender: row.sender };
   }
 
   /** The two streams can lose their last writes separately, so a bookmark has to be checked. */

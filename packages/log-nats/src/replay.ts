@@ -1,11 +1,11 @@
 // The stream holds everything, in log order. The buffer has the latest Events, sorted by position.
 import { comparePositions, type Position, type SeqPosition } from '@aepkit/envelope';
-import { headOf, lowestPositions } from '@aepkit/envelope/internal';
+import { attributesOf, detach, headOf, lowestPositions, textOf } from '@aepkit/envelope/internal';
 import type { LogOffset, Replayed, ReplayFrom, ReplayHint } from '@aepkit/hub';
 import { evictedError, wantsSession } from '@aepkit/hub/durable';
 import { withLogErrors } from '@aepkit/hub/internal';
 
-import { SLOTS, toRows } from './format.js';
+import { type Row, SLOTS, toRows } from './format.js';
 import type { Reader } from './reader.js';
 
 /** A chunk ends after this many messages, even if it's empty, so the hub can end the replay. */
@@ -78,8 +78,11 @@ async function* readStream(
   upTo: LogOffset,
   hint: ReplayHint,
 ): AsyncGenerator<readonly Replayed[]> {
-  // Events are parsed lazily.
-  const isSelective = hint.sessions !== undefined || hint.sessionPrefixes !== undefined;
+  const isWanted = ({ wire, offset, admission }: Row): boolean =>
+    admission === 'admitted' &&
+    offset > from.offset &&
+    offset <= upTo &&
+    wantsSession(hint, attributesOf(wire).session ?? '');
   let chunk: Replayed[] = [];
   let length = 0;
   for await (const { seq, rows } of readRows(reader, from, upTo)) {
@@ -87,11 +90,12 @@ async function* readStream(
       yield chunk;
       throw evictedError();
     }
-    for (const { wire, offset, admission } of rows) {
-      if (admission !== 'admitted' || offset <= from.offset || offset > upTo) continue;
-      if (isSelective && !wantsSession(hint, wire.event.session ?? '')) continue;
+    const wanted = rows.filter(isWanted);
+    for (const { wire, offset } of wanted) {
+      // Otherwise a chunk could keep a whole commit in memory for each of its Events.
+      if (wanted.length < rows.length) detach(wire);
       chunk.push({ type: 'event', wire, offset });
-      length += wire.json.length;
+      length += textOf(wire).length;
       if (length < reader.settings.pageLength) continue;
       yield chunk;
       [chunk, length] = [[], 0];
@@ -108,7 +112,7 @@ async function* readRows(
   { stream, entries }: Reader,
   { offset, skipEvicted = false }: OffsetFrom,
   upTo: LogOffset,
-): AsyncGenerator<{ seq: number; rows?: ReturnType<typeof toRows> }> {
+): AsyncGenerator<{ seq: number; rows?: Row[] }> {
   const findFirst = async () => (await stream.bounds()).first;
   const first = Math.max(Math.floor(offset / SLOTS) + 1, skipEvicted ? await findFirst() : 0);
   let hasStarted = false;

@@ -175,8 +175,11 @@ export class Stream {
     if (!Number.isSafeInteger(seq)) return;
     // A sequence number that comes twice has been reused.
     if (this.#recent.has(String(seq))) this.doubt();
-    // Copied, since `data` is a slice of everything that arrived with it.
-    this.#recent.set(String(seq), Buffer.from(data), data.length);
+    // A small message is copied, since it's a slice of everything that arrived with it.
+    const { buffer, byteOffset, length } = data;
+    const isLarge = length > buffer.byteLength / 2;
+    const own = isLarge ? Buffer.from(buffer, byteOffset, length) : Buffer.from(data);
+    this.#recent.set(String(seq), own, length);
     this.reach(seq);
   }
 }

@@ -1,12 +1,6 @@
 // What a process knows of the stream. The window is simply its last messages, and the rest is in
 // each snapshot, so a process that has just started knows the same as one that has always run.
-import {
-  comparePositions,
-  dedupeKey,
-  positionOf,
-  type SeqPosition,
-  type WireEvent,
-} from '@aepkit/envelope';
+import { comparePositions, positionOf, type SeqPosition, type WireEvent } from '@aepkit/envelope';
 import { attributesOf } from '@aepkit/envelope/internal';
 import type { Admission } from '@aepkit/hub';
 import { findWrittenSessions, sessionTakenError } from '@aepkit/hub/durable';
@@ -16,8 +10,10 @@ import { Losses } from '@aepkit/replay-buffer/internal';
 import { BoundedMap, Fifo } from '@aepkit/utils';
 
 import type { Entry } from './entries.js';
-import { type Batch, type Commit, NO_TAG, SLOTS } from './format.js';
+import { type Batch, type Commit, findIds, NO_TAG, SLOTS } from './format.js';
 import type { Settings } from './settings.js';
+import { type EventId, type Ids, StoredIds } from './stored-ids.js';
+import { TextBlocks } from './text-blocks.js';
 
 const MAX_OWNERS = 100_000;
 /** A replay by position has to start within this many messages of its subscription. */
@@ -39,7 +35,7 @@ type SavedOwner = readonly [key: string, sender: string, seq: number, ...positio
 interface WindowMessage {
   readonly seq: number;
   readonly weight: number;
-  readonly keys: readonly string[];
+  readonly ids: readonly Ids[];
   /** Its highest position in each session. */
   readonly peaks: ReadonlyMap<string, SeqPosition>;
 }
@@ -70,7 +66,7 @@ export class View {
   readonly #window = new Fifo<WindowMessage>();
   #windowWeight = 0;
   /** The message that stored each Event in the window. */
-  readonly #stored = new Map<string, number>();
+  readonly #stored = new StoredIds();
   /** The buffer's own offset after each recent message. */
   readonly #marks = new BoundedMap<number>(MAX_MARKS);
   /** Each session's highest position before this view began, until the buffer has been told. */
@@ -85,7 +81,8 @@ export class View {
     this.streamId = streamId;
     this.seq = Math.max(snapshot.windowStart, first) - 1;
     this.losses = new Losses(snapshot.losses);
-    this.buffer = new ReplayBuffer({ perSession, maxBytes, maxSessions: Infinity });
+    this.buffer = new ReplayBuffer({ perSession, maxBytes, maxSessions: Infinity, copy: false });
+    this.buffer.keepTextsIn(new TextBlocks());
     this.#windowBytes = settings.windowBytes;
     this.#snapshotSeq = snapshot.seq;
     this.#hasSkipped = this.seq > 0;
@@ -120,20 +117,19 @@ export class View {
   }
 
   /** Returns the message that has stored an Event, if that's in the window. */
-  findStored(key: string, first: number): number | undefined {
-    const seq = this.#stored.get(key);
+  findStored(event: EventId, first: number): number | undefined {
+    const seq = this.#stored.find(event);
     return seq !== undefined && seq >= first ? seq : undefined;
   }
 
   /** Returns each batch with its admissions, or the error to reject it with. Changes nothing. */
   judge(group: readonly PendingBatch[], first: number): (Batch | Error)[] {
     const claims = new Map<string, string>();
-    const keys = new Set<string>();
+    const seen = new StoredIds();
     const admit = (wire: WireEvent): Admission => {
       const event = attributesOf(wire);
-      const key = dedupeKey(event);
-      if (keys.has(key) || this.findStored(key, first) !== undefined) return 'duplicate';
-      keys.add(key);
+      if ((seen.find(event) ?? this.findStored(event, first)) !== undefined) return 'duplicate';
+      seen.add(event.source, event.id, 0);
       return event.session === undefined ? 'unbuffered' : 'admitted';
     };
     return group.map(({ events, sender }) => {
@@ -148,14 +144,17 @@ export class View {
     });
   }
 
-  apply({ seq, tag, type, weight, keys, claims, commit }: Entry): void {
+  apply({ seq, tag, type, weight, ids, claims, commit }: Entry): void {
     this.seq = seq;
     this.tag = tag;
     this.unsavedWeight = type === 'snapshot' ? 0 : this.unsavedWeight + weight;
     const valid = type === 'commit' ? commit : undefined;
     const peaks = findPeaks(valid);
-    const stored = valid === undefined ? [] : [...keys.keys(), ...findSessionlessKeys(valid)];
-    this.#slideWindow({ seq, weight, keys: stored, peaks });
+    // Events without a session are in the window, but not in a footprint. That would change which
+    // commits of an existing stream are void, only to keep two processes from storing one heartbeat
+    // at the same time.
+    const stored = valid === undefined ? [] : [ids, findIds(valid, 'unbuffered')];
+    this.#slideWindow({ seq, weight, ids: stored.filter(({ size }) => size > 0), peaks });
     this.#hasSkipped ||= type === 'lost';
     if (valid !== undefined) {
       this.#reportUnread(peaks.keys());
@@ -213,15 +212,19 @@ export class View {
   }
 
   #slideWindow(message: WindowMessage): void {
-    for (const key of message.keys) this.#stored.set(key, message.seq);
+    for (const bySource of message.ids) {
+      for (const [source, ids] of bySource) {
+        for (const id of ids) this.#stored.add(source, id, message.seq);
+      }
+    }
     this.#window.push(message);
     this.#windowWeight += message.weight;
     for (let oldest = this.#window.first; oldest !== undefined; oldest = this.#window.first) {
       if (this.#windowWeight - oldest.weight < this.#windowBytes) return;
       this.#window.shift();
       this.#windowWeight -= oldest.weight;
-      for (const key of oldest.keys) {
-        if (this.#stored.get(key) === oldest.seq) this.#stored.delete(key);
+      for (const bySource of oldest.ids) {
+        for (const [source, ids] of bySource) this.#stored.delete(source, ids, oldest.seq);
       }
       for (const [session, peak] of oldest.peaks) {
         const owner = this.#owners.get(toKey(session));
@@ -244,14 +247,13 @@ export class View {
 
 function findPeaks(commit: Commit | undefined): Map<string, SeqPosition> {
   const peaks = new Map<string, SeqPosition>();
-  const stored = commit?.batches.flatMap(({ events, admissions }) =>
-    events.filter((_, index) => admissions[index] === 'admitted'),
-  );
-  for (const wire of stored ?? []) {
-    const position = positionOf(attributesOf(wire));
-    if (position === undefined) continue;
-    const { session, epoch, seq } = position;
-    if (higher(peaks.get(session), position) === position) peaks.set(session, { epoch, seq });
+  for (const { events, admissions } of commit?.batches ?? []) {
+    events.forEach((wire, index) => {
+      const position = admissions[index] === 'admitted' && positionOf(attributesOf(wire));
+      if (!position) return;
+      const { session, epoch, seq } = position;
+      if (higher(peaks.get(session), position) === position) peaks.set(session, { epoch, seq });
+    });
   }
   return peaks;
 }
@@ -266,16 +268,4 @@ function toPosition([epoch, seq]: readonly number[]): SeqPosition | undefined {
 
 function toNumbers(position: SeqPosition | undefined): number[] {
   return position === undefined ? [] : [position.epoch, position.seq];
-}
-
-/**
- * These are in the window, but not in a commit's footprint. That would change which commits of an
- * existing stream are void, only to keep two processes from storing one heartbeat at the same time.
- */
-function findSessionlessKeys({ batches }: Commit): string[] {
-  return batches.flatMap(({ admissions, events }) =>
-    events
-      .filter((_, index) => admissions[index] === 'unbuffered')
-      .map((wire) => dedupeKey(attributesOf(wire))),
-  );
 }
