@@ -1,6 +1,6 @@
 // The replay buffer's texts live long enough for the garbage collector to copy each of them twice,
-// and the heap grows to a multiple of what it holds. So they're kept outside it, in chains of
-// blocks. Blocks are reused, which is safe because a text is only ever copied in and copied out.
+// and the heap grows to a multiple of what it holds. So long ones are kept outside it, in chains
+// of blocks. Those are reused, which is safe because a text is only ever copied in and copied out.
 //
 // Keeping only their places in the stream would make a resume tens of times slower, since it would
 // have to fetch each commit whole, with the Events of all the other senders.
@@ -28,6 +28,8 @@ interface Page {
 
 /** A text's handle is the number of its first block. */
 export class TextBlocks implements TextStore {
+  /** Copying a shorter text out again would slow down its replay noticeably. */
+  readonly minLength = 2048;
   readonly #pages: Page[] = [];
   readonly #scratch = Buffer.allocUnsafeSlow(SCRATCH_BYTES);
   #free = NONE;
@@ -49,14 +51,9 @@ export class TextBlocks implements TextStore {
   }
 
   read(handle: number): string | EncodedText {
-    const size = this.#sizeOf(handle);
-    const target = this.#spaceFor(size);
-    this.#forEachRun(handle, (page, start, at, length) =>
-      page.copy(target, at, start, start + length),
-    );
-    const weight = this.#pageOf(handle).weights[handle % PAGE_BLOCKS] ?? 0;
-    const bytes = target.subarray(0, size);
+    const bytes = this.#view(handle);
     if (isAscii(bytes)) return bytes.toString('latin1');
+    const weight = this.#pageOf(handle).weights[handle % PAGE_BLOCKS] ?? 0;
     return weight === 0 ? bytes.toString() : new CopiedText(Buffer.from(bytes), weight);
   }
 
@@ -65,6 +62,17 @@ export class TextBlocks implements TextStore {
     for (let left = countBlocks(this.#sizeOf(handle)); left > 1; left -= 1) last = this.#next(last);
     this.#pageOf(last).next[last % PAGE_BLOCKS] = this.#free;
     this.#free = handle;
+  }
+
+  /** Returns a text's bytes, in memory that the next call may overwrite. */
+  #view(handle: number): Buffer {
+    const size = this.#sizeOf(handle);
+    let bytes = this.#spaceFor(size);
+    this.#forEachRun(handle, (page, start, at, length) => {
+      if (length === size) bytes = page.subarray(start, start + size);
+      else page.copy(bytes, at, start, start + length);
+    });
+    return bytes.length === size ? bytes : bytes.subarray(0, size);
   }
 
   /** Takes blocks from the start of the free chain, where they're already linked. */

@@ -81,7 +81,7 @@ export class View {
     this.streamId = streamId;
     this.seq = Math.max(snapshot.windowStart, first) - 1;
     this.losses = new Losses(snapshot.losses);
-    this.buffer = new ReplayBuffer({ perSession, maxBytes, maxSessions: Infinity, copy: false });
+    this.buffer = new ReplayBuffer({ perSession, maxBytes, maxSessions: Infinity });
     this.buffer.keepTextsIn(new TextBlocks());
     this.#windowBytes = settings.windowBytes;
     this.#snapshotSeq = snapshot.seq;

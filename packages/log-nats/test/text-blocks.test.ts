@@ -44,9 +44,9 @@ it.each(['a', '✓'])('shares no memory with the bytes that it gets or returns: 
 it('gets back the blocks of every Event that a buffer evicts or has no room for', () => {
   const blocks = new TextBlocks();
   const [added, deleted] = [vi.spyOn(blocks, 'add'), vi.spyOn(blocks, 'delete')];
-  const buffer = new ReplayBuffer({ perSession: 3, maxBytes: 20_000, copy: false });
+  const buffer = new ReplayBuffer({ perSession: 3, maxBytes: 20_000 });
   buffer.keepTextsIn(blocks);
-  const sent = [10, 30_000, 10, 10, 6000, 6000, 10].map((size, seq) =>
+  const sent = [3000, 30_000, 3000, 10, 6000, 6000, 10].map((size, seq) =>
     receive('x'.repeat(size), seq),
   );
   for (const { wire } of sent) buffer.admitTrusted(wire);
@@ -55,5 +55,5 @@ it('gets back the blocks of every Event that a buffer evicts or has no room for'
   const steps = [...buffer.replay({ type: 'all' }, Infinity)].flat();
   const texts = steps.flatMap((step) => (step.type === 'event' ? step.wire.json : []));
   expect(texts).toEqual(sent.slice(-3).map(({ json }) => json));
-  expect(added.mock.calls.length - deleted.mock.calls.length).toBe(3);
+  expect(added.mock.calls.length - deleted.mock.calls.length).toBe(2);
 });
