@@ -26,8 +26,8 @@ import { digestName, escaped, HAS_TYPE, limitBytes } from './sql.js';
 
 /** A listing has as many places as this many reads have Events. */
 const READS_PER_LISTING = 10;
-/** A read scans the log if its Events lie within this many offsets. */
-const MAX_SCANNED = 5000;
+/** A lookup takes as long as scanning this many rows. */
+const ROWS_PER_LOOKUP = 3;
 
 /**
  * Selects a {@link Source} for each source of the sessions in $1.
@@ -83,14 +83,14 @@ const selectSources = (order: 'ASC' | 'DESC'): string => `
  * The Events at the offsets $1, in that order. The planner rules out partitions by the range from
  * $2 to $3. It takes long to do so by the list, which is only for Events that are far apart.
  */
-function selectEvents(distance: number): string {
+function selectEvents(distance: number, isScan: boolean): string {
   const events = 'SELECT pos, json FROM aepkit.events WHERE pos BETWEEN $2 AND $3';
   const lookUp = `LATERAL (${events} AND pos = wanted.pos OFFSET 0)`;
   const far = distance < PARTITION_SIZE ? lookUp : `(${events} AND pos = ANY ($1))`;
   return limitBytes(`
     SELECT json
     FROM unnest($1::bigint[]) WITH ORDINALITY AS wanted (pos, n)
-    LEFT JOIN ${distance < MAX_SCANNED ? `(${events})` : far} AS e ON e.pos = wanted.pos
+    LEFT JOIN ${isScan ? `(${events})` : far} AS e ON e.pos = wanted.pos
     ORDER BY n`);
 }
 
@@ -219,7 +219,7 @@ export async function* replaySessions(
   const losses = new Losses();
   const rows = isResume ? await query<{ pos: number; loss: string }>(LOSSES) : [];
   for (const { pos, loss } of rows.reverse()) losses.add(pos, JSON.parse(loss) as Loss);
-  const read = (places: readonly Place[]) => readEvents(query, places, pageSizes);
+  const read = createReader(query, pageSizes);
   yield* replayListings({ depth, upTo, readPlaces: pageSizes.events, losses, read }, listAll());
 }
 
@@ -260,27 +260,30 @@ function isOvertaken(first: Search, { sources }: Search, from: SeqPosition): boo
   });
 }
 
-async function* readEvents(query: Query, places: readonly Place[], { events }: PageSizes) {
-  for (let at = 0; at < places.length;) {
-    const partitions = new Set<number>();
-    const offsets = places
-      .slice(at, at + events)
-      .map(({ offset }) => offset)
-      .filter(
-        (offset) => partitions.add(Math.floor(offset / PARTITION_SIZE)).size <= PARTITIONS_PER_STEP,
-      );
-    const first = Math.min(...offsets);
-    const last = Math.max(...offsets);
-    const rows = await query<{ json: string | null }>(
-      selectEvents(last - first),
-      offsets,
-      first,
-      last,
-    );
-    at += rows.length;
-    yield rows.map(({ json }) => {
-      if (json === null) throw evictedError();
-      return storedEvent(json);
-    });
-  }
+function createReader(query: Query, { events }: PageSizes) {
+  // A scan can't stop when a page is full in bytes, so it's only for Events that have been small.
+  let wasPageWhole = false;
+  return async function* (places: readonly Place[]) {
+    for (let at = 0; at < places.length;) {
+      const partitions = new Set<number>();
+      const offsets = places
+        .slice(at, at + events)
+        .map(({ offset }) => offset)
+        .filter(
+          (offset) =>
+            partitions.add(Math.floor(offset / PARTITION_SIZE)).size <= PARTITIONS_PER_STEP,
+        );
+      const first = Math.min(...offsets);
+      const last = Math.max(...offsets);
+      const isScan = wasPageWhole && last - first < ROWS_PER_LOOKUP * offsets.length;
+      const sql = selectEvents(last - first, isScan);
+      const rows = await query<{ json: string | null }>(sql, offsets, first, last);
+      wasPageWhole = rows.length === events;
+      at += rows.length;
+      yield rows.map(({ json }) => {
+        if (json === null) throw evictedError();
+        return storedEvent(json);
+      });
+    }
+  };
 }

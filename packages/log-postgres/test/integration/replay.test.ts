@@ -11,7 +11,7 @@ import { buildSession, buildWire } from '@aepkit/testkit';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 
-import { db, open, useDatabase } from './support.js';
+import { db, open, openThrough, useDatabase } from './support.js';
 
 const ALL = { type: 'all' } as const;
 const START = { type: 'offset', offset: 0 } as const;
@@ -224,6 +224,29 @@ describe('a replay in PostgreSQL (needs an installed server)', { timeout: 240_00
       const chunks = await Array.fromAsync(log.replay(from, log.offset()));
       const sizes = chunks.map((chunk) => chunk.filter(({ type }) => type === 'event').length);
       expect(sizes.filter((size) => size > 0)).toEqual([2, 2, 2]);
+    }
+  });
+
+  it('the server reads little more than the pages that it returns', async () => {
+    const writer = await open();
+    let rowsRead = 0;
+    const reader = await openThrough(async (sql, ...values) => {
+      if (sql.includes('octet_length')) {
+        const plan = await db.read(`EXPLAIN (ANALYZE, COSTS OFF, TIMING OFF) ${sql}`, ...values);
+        const scans = JSON.stringify(plan).matchAll(
+          /on events_1 [^(]*\(actual rows=(\S+) loops=(\d+)/g,
+        );
+        for (const [, rows, loops] of scans) rowsRead += Number(rows) * Number(loops);
+      }
+      return await db.read(sql, ...values);
+    });
+    await writer.append(buildSession(600, { data: { text: 'x'.repeat(5000) } }));
+    const reads = [reader.shared.sync, () => read(reader, START), () => read(reader, ALL)];
+    for (const run of reads) {
+      await run();
+      expect(rowsRead).toBeGreaterThanOrEqual(600);
+      expect(rowsRead).toBeLessThan(700);
+      rowsRead = 0;
     }
   });
 
