@@ -61,9 +61,7 @@ describe("a log in an app's database (needs an installed server)", { timeout: 12
     await compete(url);
   });
 
-  it("leaves the app's isolation level alone, behind a pooler that they share", async ({
-    skip,
-  }) => {
+  it("leaves the app's settings alone, behind a pooler that they share", async ({ skip }) => {
     skip(!hasPooler, 'needs PgBouncer. On Debian: apt-get install pgbouncer');
     await db.read("ALTER DATABASE postgres SET default_transaction_isolation = 'serializable'");
     onTestFinished(
@@ -82,7 +80,9 @@ describe("a log in an app's database (needs an installed server)", { timeout: 12
       password,
     });
     await app.connect();
-    const { rows } = await app.query('SHOW transaction_isolation').finally(() => app.end());
-    expect(rows).toEqual([{ transaction_isolation: 'serializable' }]);
+    const settings = `SELECT current_setting('transaction_isolation') AS isolation,
+      current_setting('default_toast_compression') AS compression`;
+    const { rows } = await app.query(settings).finally(() => app.end());
+    expect(rows).toEqual([{ isolation: 'serializable', compression: 'pglz' }]);
   });
 });
