@@ -1,11 +1,20 @@
 import type { WireEvent } from '@aepkit/envelope';
+import { SealedEvent } from '@aepkit/envelope/internal';
 import { buildWire } from '@aepkit/testkit';
 import { describe, expect, it } from 'vitest';
 
-import { EventBytes } from '../../../binding/src/node.js';
 import { db, open, openThrough, url, useDatabase } from './support.js';
 
 const long = (seq: number) => buildWire({ seq, data: { text: 'text '.repeat(1000) } });
+
+/** Returns an Event whose bytes can be copied, but not decoded. */
+function asBytes({ event, json }: WireEvent): WireEvent {
+  const bytes = Buffer.from(json);
+  const fail = () => expect.unreachable('decoded');
+  const copyTo = (target: Uint8Array, offset: number) => bytes.copy(target, offset);
+  const text = { length: bytes.length, weight: 0, copyTo, toString: fail, toDetached: fail };
+  return new SealedEvent(event, text);
+}
 
 async function methods(): Promise<string[]> {
   const sql = 'SELECT pg_column_compression(json) AS method FROM aepkit.events ORDER BY pos';
@@ -24,13 +33,10 @@ describe('a commit in PostgreSQL (needs an installed server)', { timeout: 120_00
   useDatabase();
 
   it('stores each text as it is, whether it came as a string or as bytes', async () => {
-    const wires = ['', 'é ✓ 😀', '"{a,b}" \\ \0 \x1e', '語'.repeat(9000)].flatMap((text, index) =>
+    const texts = ['', 'é ✓ 😀', '"{a,b}" \\ \0 \x1e', '語'.repeat(9000)];
+    const wires = texts.flatMap((text, index) =>
       [0, 1].map((half) => buildWire({ seq: 2 * index + half, data: { text } })),
     );
-    const asBytes = ({ json }: WireEvent): WireEvent => {
-      const bytes = Buffer.from(json);
-      return new EventBytes(bytes).parse(0, bytes.length);
-    };
     const log = await open();
     await log.append([wires[0]!]);
     // The duplicate at the start shifts the offsets of the other rows.

@@ -48,7 +48,7 @@ describe('notices of commits (needs an installed server)', { timeout: 120_000 },
   });
 
   it('a commit gets its own if the next one hangs', async () => {
-    const released = withResolvers<void>();
+    const released = withResolvers();
     const { notices } = await commitTwo((run) => released.promise.then(run));
     await vi.advanceTimersByTimeAsync(10);
     released.resolve();
