@@ -87,11 +87,12 @@ function selectEvents(distance: number, isScan: boolean): string {
   const events = 'SELECT pos, json FROM aepkit.events WHERE pos BETWEEN $2 AND $3';
   const lookUp = `LATERAL (${events} AND pos = wanted.pos OFFSET 0)`;
   const far = distance < PARTITION_SIZE ? lookUp : `(${events} AND pos = ANY ($1))`;
-  return limitBytes(`
+  const sql = `
     SELECT json
     FROM unnest($1::bigint[]) WITH ORDINALITY AS wanted (pos, n)
     LEFT JOIN ${isScan ? `(${events})` : far} AS e ON e.pos = wanted.pos
-    ORDER BY n`);
+    ORDER BY n`;
+  return limitBytes(sql, { canStop: !isScan });
 }
 
 const LOSSES = `
@@ -278,7 +279,9 @@ function createReader(query: Query, { events }: PageSizes) {
       const isScan = wasPageWhole && last - first < ROWS_PER_LOOKUP * offsets.length;
       const sql = selectEvents(last - first, isScan);
       const rows = await query<{ json: string | null }>(sql, offsets, first, last);
-      wasPageWhole = rows.length === events;
+      // The short page at the end of a list says nothing about the Events' size.
+      if (rows.length < offsets.length) wasPageWhole = false;
+      else if (rows.length === events) wasPageWhole = true;
       at += rows.length;
       yield rows.map(({ json }) => {
         if (json === null) throw evictedError();
