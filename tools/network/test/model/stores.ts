@@ -156,7 +156,7 @@ async function inSqlite({ depth }: Limits): Promise<Store> {
       history = await openHistory({
         path: folder.file('log', 'history.db'),
         buffer: depth,
-        pageSizes: { stepItems: 2, shortScan: 6, sessions: 2 },
+        pageSizes: { stepItems: 2, shortScan: 6, sessions: 2, prefixSessions: 2 },
       });
       return history;
     },
