@@ -19,11 +19,14 @@ it("a plugin's copy of the hub reads an Event without decoding it, into bytes of
   expect(plugin.attributesOf(wire)).toMatchObject({ id: event.id, type: event.type });
   const bytes = plugin.jsonBytes(wire);
   expect(textOf(wire)).toBeTypeOf('object');
+  expect(bytes.buffer.byteLength).toBe(bytes.length);
   body.fill(0);
   expect(Buffer.from(bytes).toString()).toBe(json);
 });
 
 it('an Event that is text, or whose text was replaced, gives the bytes of that text', () => {
-  expect(jsonBytes({ event, json })).toEqual(Buffer.from(json));
-  expect(jsonBytes(Object.assign(receive().wire, { json: '{}' }))).toEqual(Buffer.from('{}'));
+  expect(jsonBytes({ event, json })).toEqual(new TextEncoder().encode(json));
+  expect(jsonBytes(Object.assign(receive().wire, { json: '{}' }))).toEqual(
+    new TextEncoder().encode('{}'),
+  );
 });

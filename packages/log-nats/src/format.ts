@@ -19,6 +19,7 @@ export const SLOTS = 10_000;
 export const NO_TAG = '0';
 
 const NEWLINE = 10;
+const RETURN = 13;
 const TIME_DIGITS = 12;
 /** As a string, it would cost two calls into Node for each Event. */
 const LINE_END: FramePart = {
@@ -142,7 +143,9 @@ export function decodeCommit(content: Buffer): Commit {
   const nextEvent = (): WireEvent => {
     const start = end + 1;
     end = content.indexOf(NEWLINE, start);
-    return bytes.prove(start, end) ?? storedEvent(content.toString('utf8', start, end));
+    // `prove` would drop a final carriage return.
+    const proven = content[end - 1] === RETURN ? undefined : bytes.prove(start, end);
+    return proven ?? storedEvent(content.toString('utf8', start, end));
   };
   const batches = commit.batches.map((batch) => ({
     ...batch,
@@ -156,9 +159,10 @@ export function findIds({ batches }: Commit, admission: Admission): Ids {
   const bySource = new Map<string, string[]>();
   for (const { admissions, events } of batches) {
     events.forEach((wire, index) => {
-      if (admissions[index] !== admission) return;
+      // Whatever its admission, a damaged line has to void the commit before anyone applies it.
       const { source, id } = attributesOf(wire);
       if (typeof source !== 'string') throw new TypeError('a line of the commit is not an Event');
+      if (admissions[index] !== admission) return;
       const ids = bySource.get(source);
       if (ids === undefined) bySource.set(source, [id]);
       else ids.push(id);

@@ -100,7 +100,7 @@ export function createCommit(query: Query): (group: Group) => Promise<Commit | u
   let usesLz4: boolean | undefined;
   return async ({ writes, events, senders }) => {
     try {
-      usesLz4 ??= (await query(MAY_USE_LZ4)).length > 0;
+      usesLz4 ??= await mayUseLz4(query);
       const [commit] = await query<Commit>(
         COMMIT,
         ...encodeWrites(writes),
@@ -116,6 +116,12 @@ export function createCommit(query: Query): (group: Group) => Promise<Commit | u
       throw error;
     }
   };
+}
+
+/** A hardened server may hide `pg_settings`, and a query that names it then fails. */
+async function mayUseLz4(query: Query): Promise<boolean> {
+  const allowed = await query("SELECT WHERE has_table_privilege('pg_settings', 'SELECT')");
+  return allowed.length > 0 && (await query(MAY_USE_LZ4)).length > 0;
 }
 
 /** Builds the `written_…` arguments for `aepkit.append`. */

@@ -10,8 +10,9 @@ export function attributesOf(wire: WireEvent): AepEvent {
 /** Returns an Event's `json` as UTF-8, without decoding it first. The bytes are yours to keep. */
 export function jsonBytes(wire: WireEvent): Uint8Array {
   const text = textOf(wire);
-  if (typeof text === 'string') return Buffer.from(text);
-  const bytes = Buffer.allocUnsafe(text.length);
+  // A pooled buffer would share its memory with other Events.
+  if (typeof text === 'string') return new TextEncoder().encode(text);
+  const bytes = new Uint8Array(text.length);
   text.copyTo(bytes, 0);
   return bytes;
 }

@@ -3,7 +3,7 @@ import { SealedEvent } from '@aepkit/envelope/internal';
 import { buildWire } from '@aepkit/testkit';
 import { describe, expect, it } from 'vitest';
 
-import { db, open, openThrough, url, useDatabase } from './support.js';
+import { db, open, openThrough, server as postgres, url, useDatabase } from './support.js';
 
 const long = (seq: number) => buildWire({ seq, data: { text: 'text '.repeat(1000) } });
 
@@ -57,6 +57,17 @@ describe('a commit in PostgreSQL (needs an installed server)', { timeout: 120_00
     const name = new URL(url).pathname.slice(1);
     await db.read(`ALTER ROLE aepkit IN DATABASE ${name} SET default_toast_compression = pglz`);
     await (await open()).append([long(0)]);
+    expect(await methods()).toEqual(['pglz']);
+  });
+
+  it("stores Events for a user who can't read the server's settings", async () => {
+    const restricted = new URL(url);
+    const name = restricted.pathname.slice(1);
+    await db.read(`CREATE USER app PASSWORD '${postgres.password}'`);
+    await db.read(`GRANT CREATE ON DATABASE ${name} TO app`);
+    await db.read('REVOKE SELECT ON pg_settings FROM PUBLIC');
+    restricted.username = 'app';
+    await (await open({ url: restricted.href })).append([long(0)]);
     expect(await methods()).toEqual(['pglz']);
   });
 
