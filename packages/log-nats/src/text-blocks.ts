@@ -1,6 +1,7 @@
 // The replay buffer's texts live long enough for the garbage collector to copy each of them twice,
-// and the heap grows to a multiple of what it holds. So long ones are kept outside it, in chains
-// of blocks. Those are reused, which is safe because a text is only ever copied in and copied out.
+// and the heap grows to a multiple of what it holds. So they're kept outside it, in chains of
+// blocks. Blocks are reused, which is safe because a text is only ever copied in and copied out.
+// They're never freed, so short texts go here too: on the heap, they could double the memory.
 //
 // Keeping only their places in the stream would make a resume tens of times slower, since it would
 // have to fetch each commit whole, with the Events of all the other senders.
@@ -28,8 +29,6 @@ interface Page {
 
 /** A text's handle is the number of its first block. */
 export class TextBlocks implements TextStore {
-  /** Copying a shorter text out again would slow down its replay noticeably. */
-  readonly minLength = 2048;
   readonly #pages: Page[] = [];
   readonly #scratch = Buffer.allocUnsafeSlow(SCRATCH_BYTES);
   #free = NONE;

@@ -55,5 +55,5 @@ it('gets back the blocks of every Event that a buffer evicts or has no room for'
   const steps = [...buffer.replay({ type: 'all' }, Infinity)].flat();
   const texts = steps.flatMap((step) => (step.type === 'event' ? step.wire.json : []));
   expect(texts).toEqual(sent.slice(-3).map(({ json }) => json));
-  expect(added.mock.calls.length - deleted.mock.calls.length).toBe(2);
+  expect(added.mock.calls.length - deleted.mock.calls.length).toBe(3);
 });
