@@ -2,7 +2,7 @@
 // finding a few of them, beside bare Node and `grep | jq`. It needs Linux.
 //
 //   OTELCOL=/path/to/otelcol node collector.bench.mjs [words of a job, such as text]
-import { readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
+import { readdirSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { args, median, openBench, size } from '@aepkit/bench-kit';
