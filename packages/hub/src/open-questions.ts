@@ -1,7 +1,7 @@
 // Finds the questions that an answer is about. A log can't look an Event up by its id, and reading
 // a large one takes many seconds, so only a question from before this process is searched for.
 import type { WireEvent } from '@aepkit/envelope';
-import { attributesOf, parseStored, seal } from '@aepkit/envelope/internal';
+import { attributesOf, parseStored, seal, textOf } from '@aepkit/envelope/internal';
 import { REQUEST_ENDS } from '@aepkit/taxonomy/internal';
 import { BoundedMap } from '@aepkit/utils';
 
@@ -28,7 +28,7 @@ export class OpenQuestions {
   observe({ events, admissions }: CommittedBatch): void {
     for (let index = 0; index < events.length; index += 1) {
       const wire = events[index];
-      if (wire === undefined || !attributesOf(wire).type.startsWith('attention.')) continue;
+      if (wire === undefined || !isAttention(wire)) continue;
       // A duplicate may say something else than the question that's stored.
       if (admissions[index] !== 'duplicate') this.#apply(wire);
     }
@@ -92,4 +92,12 @@ export class OpenQuestions {
 
 export function toKey(session = '', id = ''): string {
   return JSON.stringify([session, id]);
+}
+
+/** A replica gets the others' Events as text, and parsing each would take a quarter of its time. */
+function isAttention(wire: WireEvent): boolean {
+  const text = textOf(wire);
+  // The type could be written with escapes.
+  const mayBe = typeof text !== 'string' || text.includes('attention.') || text.includes('\\u00');
+  return mayBe && attributesOf(wire).type.startsWith('attention.');
 }
