@@ -5,14 +5,14 @@ import { gunzipSync } from 'node:zlib';
 
 import type { LogOffset } from '@aepkit/hub';
 import { LogError } from '@aepkit/hub/durable';
-import { ignoreErrors } from '@aepkit/utils';
+import { groupBy, ignoreErrors } from '@aepkit/utils';
 
 import { splitBatches } from './batches.js';
 import { IndexFile } from './index-file.js';
 import type { Segment } from './segment.js';
 
 /** An index, or an archive such as `….jsonl.gz`. A split's temporary files are gone by now. */
-const LEFTOVER = /^(\d{10})-([\da-f]{8})[-.].*\b(?:index|jsonl\.\w+)$/;
+const LEFTOVER = /^(\d{10})-([\da-f]{8})[-.].*\b(?:index|jsonl(?:\.\w+)+)$/;
 
 /** Where the log had got to. */
 export interface Reach {
@@ -43,15 +43,28 @@ export function findLostReach(
     .sort((a, b) => b.number - a.number);
   const [last] = leftovers;
   if (last === undefined) return undefined;
-  const own = leftovers.filter(({ number }) => number === last.number);
-  const ends = own.flatMap(({ path }) => readEnd(path) ?? []);
-  const archive = own.find(({ path }) => !path.endsWith('.index'));
-  if (ends.length === 0 && archive !== undefined) {
-    const message = `${archive.path} is the store's newest file, and can't be read. Unpack it, or move it away for good`;
-    throw new LogError('corrupt', message);
+  const known = newest?.end ?? 0;
+  let end = known;
+  let isUnsure = false;
+  for (const own of groupBy(leftovers, ({ number }) => number).values()) {
+    const ownEnd = findEnd(own);
+    isUnsure ||= ownEnd === undefined;
+    end = Math.max(end, ownEnd ?? 0);
+    if (end > known) break;
   }
-  const end = Math.max(...ends);
-  return end > (newest?.end ?? 0) ? { id: last.id, number: last.number, end } : undefined;
+  // If only an unreadable index is left of a file, one offset at least makes it a gap.
+  if (isUnsure && end > 0) end += 1;
+  return end > known ? { id: last.id, number: last.number, end } : undefined;
+}
+
+/** Returns where a file ended, going by all that it has left. */
+function findEnd(own: readonly Leftover[]): LogOffset | undefined {
+  const ends = own.flatMap(({ path }) => readEnd(path) ?? []);
+  if (ends.length > 0) return Math.max(...ends);
+  const archive = own.find(({ path }) => !path.endsWith('.index'));
+  if (archive === undefined) return undefined;
+  const message = `${archive.path} is the store's newest file, and can't be read. Unpack it, or move it away for good`;
+  throw new LogError('corrupt', message);
 }
 
 function listLeftovers(folder: string): Leftover[] {

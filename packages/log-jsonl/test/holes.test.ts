@@ -144,10 +144,21 @@ it.each([[[4]], [[0, 1, 2, 3, 4]]])(
   },
 );
 
+it.each([
+  ['an empty archive', '.jsonl.gz', gzipSync(''), 8],
+  ['an unreadable index', '.index', '', 9],
+])("%s doesn't hide the archived file before it", async (_, suffix, content, offset) => {
+  const { log, paths, open, archive } = await fill();
+  await log.close();
+  archive(4);
+  writeFileSync(paths[4]!.replace(/\d{10}(-[^/\\]+)\.jsonl$/, `0000000099$1${suffix}`), content);
+  expect((await open()).offset()).toBe(offset);
+});
+
 it("a newest file in an archive that can't be read stops the start", async () => {
   const { log, paths, open, dropIndex } = await fill();
   await log.close();
-  renameSync(paths[4]!, `${paths[4]}.zst`);
+  renameSync(paths[4]!, `${paths[4]}.gz.gpg`);
   dropIndex();
   await expect(open()).rejects.toThrow("newest file, and can't be read. Unpack it");
 });

@@ -160,8 +160,12 @@ export function findIds({ batches }: Commit, admission: Admission): Ids {
   for (const { admissions, events } of batches) {
     events.forEach((wire, index) => {
       // Whatever its admission, a damaged line has to void the commit before anyone applies it.
-      const { source, id } = attributesOf(wire);
-      if (typeof source !== 'string') throw new TypeError('a line of the commit is not an Event');
+      const { source, id, type, session } = attributesOf(wire);
+      const hasNames =
+        typeof source === 'string' && typeof id === 'string' && typeof type === 'string';
+      if (!hasNames || (admissions[index] === 'admitted' && typeof session !== 'string')) {
+        throw new TypeError('a line of the commit is not an Event');
+      }
       if (admissions[index] !== admission) return;
       const ids = bySource.get(source);
       if (ids === undefined) bySource.set(source, [id]);
