@@ -41,7 +41,7 @@ const RUN_ELSEWHERE = {
   // tools/scripts: walkthroughs
   'README.md': 1,
   'docs/kit/first-steps.md': 3,
-  'docs/kit/process-events.md': 4,
+  'docs/kit/process-events.md': 5,
   'docs/kit/subscriptions.md': 2,
   // tools/site: schemas
   'docs/reference/http.md': 1,
