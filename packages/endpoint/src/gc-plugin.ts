@@ -1,5 +1,5 @@
-// Tunes V8's garbage collector for a log that leaves Events in their requests' bytes, as the file
-// log does. The heap is then small, and much of the garbage is buffers, which lie outside it.
+// Tunes V8's garbage collector for a log that leaves Events in their requests' bytes, as most of
+// ours do. Much of the garbage is then buffers, which lie outside the heap.
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 
