@@ -26,7 +26,7 @@ interface Leftover extends Omit<Reach, 'end'> {
 }
 
 /**
- * Returns undefined unless the log had files with Events after `newest`.
+ * Returns undefined unless the log had files after `newest`, whose numbers must not be used again.
  *
  * @throws LogError if it can't tell where they ended, since it would then use their offsets again
  */
@@ -43,18 +43,18 @@ export function findLostReach(
     .sort((a, b) => b.number - a.number);
   const [last] = leftovers;
   if (last === undefined) return undefined;
-  const known = newest?.end ?? 0;
-  let end = known;
+  let end = newest?.end ?? 0;
   let isUnsure = false;
   for (const own of groupBy(leftovers, ({ number }) => number).values()) {
     const ownEnd = findEnd(own);
     isUnsure ||= ownEnd === undefined;
     end = Math.max(end, ownEnd ?? 0);
-    if (end > known) break;
+    // Even a file without Events says where the log was, unless it's empty.
+    if ((ownEnd ?? 0) > 0) break;
   }
   // If only an unreadable index is left of a file, one offset at least makes it a gap.
   if (isUnsure && end > 0) end += 1;
-  return end > known ? { id: last.id, number: last.number, end } : undefined;
+  return end > 0 ? { id: last.id, number: last.number, end } : undefined;
 }
 
 /** Returns where a file ended, going by all that it has left. */

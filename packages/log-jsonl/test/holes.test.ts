@@ -155,6 +155,22 @@ it.each([
   expect((await open()).offset()).toBe(offset);
 });
 
+it('an archived file without Events is no gap, but keeps its number', async () => {
+  const { log, open, files, warnings } = await fill();
+  await log.close();
+  for (const maxBytes of [1e9, 2e9]) await (await open({ maxBytes })).close();
+  const empty = files().slice(-2);
+  for (const path of empty) {
+    writeFileSync(`${path}.gz`, gzipSync(readFileSync(path)));
+    rmSync(path);
+  }
+  const again = await open({ maxBytes: 2e9 });
+  await again.append([event(8, { session: 'c/s' })]);
+  expect([await read(again), warnings]).toEqual([range(0, 9), []]);
+  const numberOf = (path: string) => Number.parseInt(basename(path));
+  expect(numberOf(files().at(-1)!)).toBeGreaterThan(numberOf(empty[1]!));
+});
+
 it("a newest file in an archive that can't be read stops the start", async () => {
   const { log, paths, open, dropIndex } = await fill();
   await log.close();
