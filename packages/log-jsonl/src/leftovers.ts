@@ -43,14 +43,15 @@ export function findLostReach(
     .sort((a, b) => b.number - a.number);
   const [last] = leftovers;
   if (last === undefined) return undefined;
-  let end = newest?.end ?? 0;
+  const known = newest?.end ?? 0;
+  let end = known;
   let isUnsure = false;
   for (const own of groupBy(leftovers, ({ number }) => number).values()) {
     const ownEnd = findEnd(own);
     isUnsure ||= ownEnd === undefined;
     end = Math.max(end, ownEnd ?? 0);
-    // Even a file without Events says where the log was, unless it's empty.
-    if ((ownEnd ?? 0) > 0) break;
+    // An archive that ends no later could be a stale one, with a higher number.
+    if (end > known) break;
   }
   // If only an unreadable index is left of a file, one offset at least makes it a gap.
   if (isUnsure && end > 0) end += 1;
