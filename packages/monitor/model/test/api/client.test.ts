@@ -62,6 +62,13 @@ it('the client rejects with unreachable if no response comes', async () => {
   await expect(api.call('GET /api/seen')).rejects.toMatchObject({ code: 'unreachable', cause });
 });
 
+it('the client passes on a refusal that its fetch got while signing in', async () => {
+  const signIn = clientWith(Response.json({ error: 'wrong-host' }, { status: 421 })).api;
+  const api = createClient({ fetch: () => signIn.send('POST /api/browser-keys/nonces') });
+  const refusal = { code: 'wrong-host', status: 421 };
+  await expect(api.call('GET /api/seen')).rejects.toMatchObject(refusal);
+});
+
 it('listSessions follows the pages up to its limit, and has each session once', async () => {
   const page = (sessionId: number) =>
     Response.json({ now: 7, sessions: [{ sessionId }], next: '1_1' });

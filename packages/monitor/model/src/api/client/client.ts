@@ -132,6 +132,8 @@ export function createClient<Table = Routes, R extends FetchResponse = Response>
     const address = url.replace(/\/$/, '') + fillPath(template, parameters);
     const init = { ...extra, method, headers, body: JSON.stringify(body) };
     const response = await fetch(address, init).catch((cause: unknown) => {
+      // A `fetch` that signs in first can be refused at that step, which is no outage.
+      if (cause instanceof ApiError) throw mapError(cause);
       throw mapError(new ApiError('unreachable', 'the server cannot be reached', { cause }));
     });
     if (response.status < 300) return response;
