@@ -54,6 +54,9 @@ const ASCII_ODDS = Array.from(
   (char) => ODDS.find(([kind]) => kind.test(char))?.[1] ?? 0,
 );
 const OTHER_ODDS = 0.001;
+/** What the rules see in place of JSON and of secrets. */
+const MASKS = charsOf('[\\uE000\\uE001]');
+const MASK_ODDS = 0.1;
 const MAX_ODDS = 0.75;
 
 const knownOdds = new Map<CharSet, number>();
@@ -67,5 +70,17 @@ export function oddsOf(set: CharSet): number {
     odds = ASCII_ODDS.reduce((sum, each, code) => sum + each * Number((ascii >> BigInt(code)) & 1n));
     knownOdds.set(ascii, odds);
   }
-  return Math.min(odds + (ascii === set ? 0 : OTHER_ODDS), MAX_ODDS);
+  return Math.min(odds + (ascii === set ? 0 : OTHER_ODDS) + (set & MASKS ? MASK_ODDS : 0), MAX_ODDS);
+}
+
+/** Spaces and digits come in runs, and spaces also follow a line break. */
+const RUNS = [
+  { previous: charsOf(String.raw`\s`), next: charsOf('[ \\t]') },
+  { previous: charsOf(String.raw`\d`), next: charsOf(String.raw`\d`) },
+];
+
+/** Like {@link oddsOf}, but for the character after one from another set. */
+export function oddsAfter(previous: CharSet, set: CharSet): number {
+  const isRun = RUNS.some((run) => (previous & run.previous) !== 0n && (set & run.next) !== 0n);
+  return isRun && oddsOf(previous) < MAX_ODDS ? MAX_ODDS : oddsOf(set);
 }

@@ -3,7 +3,7 @@
 // its end. The costs choose among results that are all correct.
 import { type AST, parseRegExpLiteral } from '@eslint-community/regexpp';
 
-import { type CharSet, charsOf, EVERYTHING, oddsOf } from './char-sets.ts';
+import { type CharSet, charsOf, EVERYTHING, oddsAfter, oddsOf } from './char-sets.ts';
 
 /** What a match can have before its trigger. */
 export interface Lead {
@@ -57,13 +57,13 @@ export const MAX_TRIGGER_CHARS = 8;
 /** Ends the unrolling of a loop that can match nothing. */
 const MAX_STEPS = 40;
 /** What one more character of a trigger costs, since it makes the table larger. */
-const STATE_COST = Number(process.env.SC ?? 4e-6);
+const STATE_COST = 1e-5;
 /** A common character costs far more, since other triggers go on while it's being counted. */
-const COMMON_COST = Number(process.env.CC ?? 1e-3);
+const COMMON_COST = 0.1;
 const MIN_RUN_CHARS = 48;
 /** What the probing for one kind of run costs. */
 const RUN_COST = 0.005;
-/** How many offsets are tried, at a guess, if a trigger's lead has no fixed length. */
+/** How many offsets are tried, at a guess, if a match can start anywhere in its lead. */
 const TRIES_PER_LEAD = 8;
 
 /** Returns no triggers if a match could be almost anything. */
@@ -98,15 +98,26 @@ function parse(pattern: RegExp): Term {
     if (node.kind === 'lookahead' && !node.negate) {
       return { kind: 'lookahead', branches: toBranches(node) };
     }
-    if (node.kind !== 'lookbehind' || !node.negate) return NO_CONDITION;
-    let chars = EVERYTHING;
-    for (const [only, other] of toBranches(node)) {
-      if (only?.kind === 'char' && other === undefined) chars &= ~only.chars;
-    }
-    return { kind: 'lookbehind', chars: chars | LINE_FEED };
+    if (node.kind !== 'lookbehind') return NO_CONDITION;
+    return { kind: 'lookbehind', chars: (node.negate ? notAfter : after)(toBranches(node)) };
   }
 
   return { kind: 'group', branches: toBranches(parseRegExpLiteral(pattern).pattern) };
+}
+
+/** Returns the characters at which a match of one of the branches can end. */
+function after(branches: readonly Terms[]): CharSet {
+  const lasts = branches.map((terms) => terms.at(-1));
+  return lasts.reduce((sum, last) => sum | (last?.kind === 'char' ? last.chars : EVERYTHING), 0n);
+}
+
+/** Returns the characters at which it's possible that no match of the branches ends. */
+function notAfter(branches: readonly Terms[]): CharSet {
+  let chars = EVERYTHING;
+  for (const [only, other] of branches) {
+    if (only?.kind === 'char' && other === undefined) chars &= ~only.chars;
+  }
+  return chars | LINE_FEED;
 }
 
 const toEscape = (code: number): string => `\\u${code.toString(16).padStart(4, '0')}`;
@@ -124,9 +135,14 @@ function choose(terms: Terms, rest: Terms, lead: Lead, conditions: Terms): Choic
   }
   const further = choose(later, rest, extendLead(lead, conditions, term), []);
   if (term.kind === 'char') return cheapest(here, further);
-  if (term.kind === 'repeat') return cheapest(here, further, ...asRun(term, lead, conditions));
-  const after = [...later, ...rest];
-  const inside = term.branches.map((branch) => choose(branch, after, lead, conditions));
+  if (term.kind === 'repeat') {
+    const runs = asRun(term, lead, conditions);
+    if (term.min === 0 || term.max === 1 || term.term.kind !== 'char') return cheapest(here, further, ...runs);
+    const allButLast = extendLead(lead, conditions, withoutRound(term));
+    return cheapest(here, further, ...runs, choose([term.term, ...later], rest, allButLast, []));
+  }
+  const following = [...later, ...rest];
+  const inside = term.branches.map((branch) => choose(branch, following, lead, conditions));
   return cheapest(here, union(inside), further);
 }
 
@@ -202,16 +218,23 @@ function grow(trigger: Trigger, terms: Terms, steps = 0, isAtBoundary = false): 
 }
 
 /** Returns the ways in which a loop can go on: not at all, or with one more round. */
-function unroll({ term, min, max }: Repeat): Terms[] {
-  const more: Terms = [term, { kind: 'repeat', term, min: Math.max(0, min - 1), max: max - 1 }];
-  return [...(min === 0 ? [[]] : []), ...(max > 0 ? [more] : [])];
+function unroll(loop: Repeat): Terms[] {
+  return [...(loop.min === 0 ? [[]] : []), ...(loop.max > 0 ? [[loop.term, withoutRound(loop)]] : [])];
+}
+
+function withoutRound(loop: Repeat): Repeat {
+  return { ...loop, min: Math.max(0, loop.min - 1), max: loop.max - 1 };
 }
 
 function costOf({ before, chars, lead }: Trigger): number {
   // An empty trigger is of no use, whatever precedes it.
   if (chars.length === 0) return Infinity;
-  const tries = Math.min(1 + lead.max - lead.min, TRIES_PER_LEAD);
-  return [before, ...chars].reduce((odds, set) => odds * oddsOf(set), tries);
+  const isAnchored = lead.before !== EVERYTHING;
+  const tries = isAnchored ? 1 : Math.min(1 + lead.max - lead.min, TRIES_PER_LEAD);
+  return chars.reduce(
+    (odds, set, at) => odds * oddsAfter(chars[at - 1] ?? before, set),
+    tries * oddsOf(before),
+  );
 }
 
 function union(choices: readonly Choice[]): Choice {

@@ -44,17 +44,18 @@ export interface Trigger {
   readonly pattern: number;
   readonly distance: number;
   readonly slack: number;
-  readonly chars: string;
-  readonly before: string;
+  readonly chars: Uint8Array;
+  readonly before: Uint8Array;
 }
 
 export interface Run {
   readonly trigger: Trigger;
   readonly length: number;
-  readonly chars: string;
+  readonly chars: Uint8Array;
 }
 
 export interface Automaton extends Pick<PackedTable, 'reach'> {
+  readonly patternCount: number;
   /** The column of each character code. */
   readonly columns: Uint8Array;
   /** The rows of all states. An entry is the next state, negated if triggers end there. */
@@ -72,17 +73,18 @@ export function unpack(table: PackedTable): Automaton {
   for (let at = 0; at < table.columns.length; at += 2) {
     columns.fill(table.columns[at + 1] ?? 0, table.columns[at], table.columns[at + 2]);
   }
-  const triggers = table.triggers.map(([pattern, distance, slack = 0, chars = -1, before = -1]) => ({
+  const sets = table.sets.map((set) => Uint8Array.from(set, Number));
+  const triggers = table.triggers.map(([pattern, distance, slack = 0, chars = 0, before = 0]) => ({
     pattern,
     distance,
     slack,
-    chars: table.sets[chars] ?? '',
-    before: table.sets[before] ?? '',
+    chars: sets[chars]!,
+    before: sets[before]!,
   }));
   const runs = table.runs.map(([trigger, length, chars]) => ({
     trigger: triggers[trigger]!,
     length,
-    chars: table.sets[chars]!,
+    chars: sets[chars]!,
   }));
 
   const { states } = table;
@@ -97,5 +99,5 @@ export function unpack(table: PackedTable): Automaton {
     for (let count = states[at++]!; count > 0; count -= 1) ending.push(triggers[states[at++]!]!);
     ends.push(ending);
   }
-  return { reach: table.reach, columns, rows, ends, runs };
+  return { reach: table.reach, patternCount: table.patterns.length, columns, rows, ends, runs };
 }
