@@ -1,6 +1,6 @@
 // The rules only read JSON, so a log record is converted first. `JSON.stringify` alone would drop
 // the message of an Error, and spell out a Buffer in numbers that no rule recognizes.
-import { isInstance, type JsonValue } from '@aepkit/utils';
+import { isInstance, type JsonValue, setOwn } from '@aepkit/utils';
 
 import { MAX_DEPTH } from './json-reader.js';
 
@@ -21,39 +21,48 @@ export type Redacted<T> = T extends JsonValue | undefined
 
 /** Members of an Error that aren't enumerable. */
 const ERROR_MEMBERS = ['name', 'message', 'stack', 'cause', 'errors'];
-const DICTIONARIES = new Set(['Map', 'Headers', 'URLSearchParams', 'FormData']);
-const BOXES = new Set(['String', 'Number', 'Boolean', 'BigInt']);
+const tagsOf = (...names: string[]): Set<string> => new Set(names.map((name) => `[object ${name}]`));
+const DICTIONARIES = tagsOf('Map', 'Headers', 'URLSearchParams', 'FormData');
+const BOXES = tagsOf('String', 'Number', 'Boolean', 'BigInt');
 
 /**
- * Returns a copy that `JSON.stringify` can write in full.
+ * Returns a copy that survives a trip through JSON unchanged, or undefined.
  *
  * @throws RangeError if it's too deep
  */
-export function toJson(value: unknown, ancestors: object[] = []): unknown {
+export function toJson(value: unknown, ancestors: object[] = []): JsonValue | undefined {
+  if (value === null || typeof value === 'string' || typeof value === 'boolean') return value;
+  // The sum turns -0 into 0.
+  if (typeof value === 'number') return Number.isFinite(value) ? value + 0 : null;
   if (typeof value === 'bigint') return String(value);
-  // A function named `toJSON` must not reach the copy, where it would be called again.
-  if (typeof value === 'function') return undefined;
-  if (typeof value !== 'object' || value === null) return value;
+  if (typeof value !== 'object') return undefined;
   if (ancestors.includes(value)) return '[Circular]';
   if (ancestors.length > MAX_DEPTH) throw new RangeError('the value is nested too deeply');
 
   ancestors.push(value);
-  const copy = copyObject(value, (item) => toJson(item, ancestors));
+  const copy = copyObject(value, ancestors);
   ancestors.pop();
   return copy;
 }
 
-function copyObject(value: object, copy: (item: unknown) => unknown): unknown {
+function copyObject(value: object, ancestors: object[]): JsonValue | undefined {
   // Unlike `instanceof`, the tag also identifies objects from another realm, such as a frame.
-  const tag = Object.prototype.toString.call(value).slice('[object '.length, -1);
-  if (ArrayBuffer.isView(value) || tag.endsWith('ArrayBuffer')) return '[Binary]';
+  const tag = Object.prototype.toString.call(value);
+  if (ArrayBuffer.isView(value) || tag.endsWith('ArrayBuffer]')) return '[Binary]';
 
   const { toJSON } = value as { toJSON?: unknown };
   const replacement: unknown = typeof toJSON === 'function' ? toJSON.call(value) : value;
-  if (replacement !== value) return copy(replacement);
-  if (BOXES.has(tag)) return copy(value.valueOf());
-  if (Array.isArray(value) || tag === 'Set') return Array.from(value as Iterable<unknown>, copy);
-  return Object.fromEntries(membersOf(value, tag).map(([name, item]) => [name, copy(item)]));
+  if (replacement !== value) return toJson(replacement, ancestors);
+  if (BOXES.has(tag)) return toJson(value.valueOf(), ancestors);
+  if (Array.isArray(value) || tag === '[object Set]') {
+    return [...(value as Iterable<unknown>)].map((item) => toJson(item, ancestors) ?? null);
+  }
+  const copy: Record<string, JsonValue> = {};
+  for (const [name, item] of membersOf(value, tag)) {
+    const member = toJson(item, ancestors);
+    if (member !== undefined) setOwn(copy, name, member);
+  }
+  return copy;
 }
 
 function membersOf(value: object, tag: string): [name: string, item: unknown][] {
