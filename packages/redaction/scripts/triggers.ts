@@ -43,6 +43,7 @@ interface Choice {
 
 const LINE_FEED = charsOf('\\n');
 const LINE_BREAK = EVERYTHING & ~charsOf('.');
+const LETTERS = charsOf('[a-z]');
 const WORD = charsOf('\\w');
 const ANY_TEXT: Term = {
   kind: 'repeat',
@@ -229,8 +230,9 @@ function withoutRound(loop: Repeat): Repeat {
 function costOf({ before, chars, lead }: Trigger): number {
   // An empty trigger is of no use, whatever precedes it.
   if (chars.length === 0) return Infinity;
-  const isAnchored = lead.before !== EVERYTHING;
-  const tries = isAnchored ? 1 : Math.min(1 + lead.max - lead.min, TRIES_PER_LEAD);
+  // Reading back over words to find an anchor takes about as long as trying without one.
+  const isLoose = lead.before === EVERYTHING || (lead.chars & LETTERS) !== 0n;
+  const tries = isLoose ? Math.min(1 + lead.max - lead.min, TRIES_PER_LEAD) : 1;
   return chars.reduce(
     (odds, set, at) => odds * oddsAfter(chars[at - 1] ?? before, set),
     tries * oddsOf(before),
