@@ -87,7 +87,7 @@ async function compareSpeed(name, texts, atLeast) {
   let calls = 0;
   const overAll = (run) => async () => {
     for (const text of texts) {
-      // No text may repeat, or the redactor would answer from its cache.
+      // No text may repeat, so that no side can answer from a cache.
       calls += 1;
       await run(`${text}\n${calls}`);
     }

@@ -4,7 +4,9 @@ export type CharSet = bigint;
 
 const CODE_COUNT = 0x10000;
 export const EVERYTHING: CharSet = (1n << BigInt(CODE_COUNT)) - 1n;
-const ALL_CHARS = Array.from({ length: CODE_COUNT }, (_, code) => String.fromCharCode(code)).join('');
+const ALL_CHARS = Array.from({ length: CODE_COUNT }, (_, code) => String.fromCharCode(code)).join(
+  '',
+);
 
 const known = new Map<string, CharSet>();
 
@@ -67,10 +69,15 @@ export function oddsOf(set: CharSet): number {
   const ascii = BigInt.asUintN(ASCII_ODDS.length, set);
   let odds = knownOdds.get(ascii);
   if (odds === undefined) {
-    odds = ASCII_ODDS.reduce((sum, each, code) => sum + each * Number((ascii >> BigInt(code)) & 1n));
+    odds = ASCII_ODDS.reduce(
+      (sum, each, code) => sum + each * Number((ascii >> BigInt(code)) & 1n),
+    );
     knownOdds.set(ascii, odds);
   }
-  return Math.min(odds + (ascii === set ? 0 : OTHER_ODDS) + (set & MASKS ? MASK_ODDS : 0), MAX_ODDS);
+  return Math.min(
+    odds + (ascii === set ? 0 : OTHER_ODDS) + (set & MASKS ? MASK_ODDS : 0),
+    MAX_ODDS,
+  );
 }
 
 /** Spaces and digits come in runs, and spaces also follow a line break. */

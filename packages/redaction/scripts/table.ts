@@ -1,11 +1,11 @@
 // Compiles the triggers of many patterns into the table of one automaton, for src/scanner.ts.
-import type { PackedRun, PackedTable, PackedTrigger } from '../src/trigger-table.js';
+import type { PackedRow, PackedRun, PackedTable, PackedTrigger } from '../src/trigger-table.js';
 import { type CharSet, EVERYTHING, partition, startsOfRuns } from './char-sets.ts';
 import { deriveTriggers, MAX_TRIGGER_CHARS, type Trigger } from './triggers.ts';
 
 /** What fits the scanner's rows, and their entries. */
 const MAX_COLUMNS = 128;
-const MAX_STATES = 2 ** 15;
+const MAX_STATES = 2 ** 15 - 1;
 /** JSON has no infinity, and no string is this long. */
 const MAX_SLACK = 2 ** 30 - 1;
 
@@ -29,7 +29,9 @@ export function buildTable(patterns: readonly RegExp[]): PackedTable {
     .map((pattern) => ({ key: String(pattern), triggers: deriveTriggers(pattern) }))
     .filter(({ triggers }) => triggers.length > 0);
   const groups = partition(derived.flatMap(({ triggers }) => triggers.flatMap(setsOf)));
-  const toColumns = memoize((set: CharSet) => groups.map((group) => (group & set ? 1 : 0)).join(''));
+  const toColumns = memoize((set: CharSet) =>
+    groups.map((group) => (group & set ? 1 : 0)).join(''),
+  );
 
   const sets: string[] = [];
   const indexOfSet = memoize((set: CharSet) => sets.push(toColumns(set)) - 1);
@@ -52,8 +54,9 @@ export function buildTable(patterns: readonly RegExp[]): PackedTable {
       const ofLead = slack === 0 ? [] : [slack, indexOfSet(lead.chars), indexOfSet(lead.before)];
       const index = indexOfTrigger(JSON.stringify([pattern, distance, ...ofLead]));
       const steps = before === EVERYTHING ? chars : [before, ...chars];
-      if (run === undefined) starts.push(steps.map(toColumns).reduceRight(toTail, toTail(index, '')));
-      else runs.push(...chars.map((set) => [index, run, indexOfSet(set)] as const));
+      if (run === undefined) {
+        starts.push(steps.map(toColumns).reduceRight(toTail, toTail(index, '')));
+      } else runs.push(...chars.map((set) => [index, run, indexOfSet(set)] as const));
     }
   }
 
@@ -71,8 +74,7 @@ export function buildTable(patterns: readonly RegExp[]): PackedTable {
     sets,
     triggers: packed,
     runs,
-    stateCount: states.length,
-    states: pack(states),
+    ...pack(states),
   };
 }
 
@@ -106,20 +108,20 @@ function determinize(starts: readonly Tail[], columnCount: number): State[] {
   return states;
 }
 
-function pack(states: readonly State[]): number[] {
-  const endsOf = ({ tails }: State): number[] =>
-    tails.flatMap(({ next }) => (typeof next === 'number' ? [next] : []));
-  const signed = states.map((state, index) => (endsOf(state).length > 0 ? -index : index));
-  return states.flatMap((state, index) => {
-    const earlier = states.slice(0, index).map(({ row }) => row);
-    const nearest = findNearest(state.row, earlier);
-    const base = earlier[nearest] ?? [];
-    const changes = state.row.flatMap((next, column) =>
-      next === (base[column] ?? 0) ? [] : [column, signed[next] ?? 0],
-    );
-    const ends = endsOf(state);
-    return [nearest, changes.length / 2, ...changes, ends.length, ...ends];
+function pack(states: readonly State[]): Pick<PackedTable, 'rows' | 'ends'> {
+  const ends: Record<number, number[]> = {};
+  const entries = states.map(({ tails }, index) => {
+    const triggers = tails.flatMap(({ next }) => (typeof next === 'number' ? [next] : []));
+    if (triggers.length > 0) ends[index + 1] = triggers;
+    return triggers.length > 0 ? -(index + 1) : index + 1;
   });
+  const whole = [[], ...states.map(({ row }) => row.map((next) => entries[next] ?? 0))];
+  const rows = whole.map((row, index): PackedRow => {
+    const base = findNearest(row, whole.slice(0, index));
+    const isNew = (next: number, column: number): boolean => next !== whole[base]?.[column];
+    return [base, ...row.flatMap((next, column) => (isNew(next, column) ? [column, next] : []))];
+  });
+  return { rows, ends };
 }
 
 /** Returns the index of the row that differs least from another. */

@@ -138,7 +138,9 @@ function choose(terms: Terms, rest: Terms, lead: Lead, conditions: Terms): Choic
   if (term.kind === 'char') return cheapest(here, further);
   if (term.kind === 'repeat') {
     const runs = asRun(term, lead, conditions);
-    if (term.min === 0 || term.max === 1 || term.term.kind !== 'char') return cheapest(here, further, ...runs);
+    if (term.min === 0 || term.max === 1 || term.term.kind !== 'char') {
+      return cheapest(here, further, ...runs);
+    }
     const allButLast = extendLead(lead, conditions, withoutRound(term));
     return cheapest(here, further, ...runs, choose([term.term, ...later], rest, allButLast, []));
   }
@@ -220,7 +222,10 @@ function grow(trigger: Trigger, terms: Terms, steps = 0, isAtBoundary = false): 
 
 /** Returns the ways in which a loop can go on: not at all, or with one more round. */
 function unroll(loop: Repeat): Terms[] {
-  return [...(loop.min === 0 ? [[]] : []), ...(loop.max > 0 ? [[loop.term, withoutRound(loop)]] : [])];
+  return [
+    ...(loop.min === 0 ? [[]] : []),
+    ...(loop.max > 0 ? [[loop.term, withoutRound(loop)]] : []),
+  ];
 }
 
 function withoutRound(loop: Repeat): Repeat {

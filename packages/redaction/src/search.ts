@@ -27,7 +27,8 @@ export class Search {
   }
 
   get sticky(): RegExp {
-    return (this.#sticky ??= new RegExp(this.pattern, this.pattern.flags.replace('g', 'y')));
+    this.#sticky ??= new RegExp(this.pattern, this.pattern.flags.replace('g', 'y'));
+    return this.#sticky;
   }
 }
 

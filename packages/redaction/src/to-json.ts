@@ -21,7 +21,8 @@ export type Redacted<T> = T extends JsonValue | undefined
 
 /** Members of an Error that aren't enumerable. */
 const ERROR_MEMBERS = ['name', 'message', 'stack', 'cause', 'errors'];
-const tagsOf = (...names: string[]): Set<string> => new Set(names.map((name) => `[object ${name}]`));
+const tagsOf = (...names: string[]): Set<string> =>
+  new Set(names.map((name) => `[object ${name}]`));
 const DICTIONARIES = tagsOf('Map', 'Headers', 'URLSearchParams', 'FormData');
 const BOXES = tagsOf('String', 'Number', 'Boolean', 'BigInt');
 

@@ -11,7 +11,7 @@ it('a limited redactor handles real text of its length', () => {
   expect(redactor.limitedTo(CHARS).text(text)).toBe(text.replace('hunter2', '[REDACTED:secret]'));
 });
 
-it('gives up on text that is dense with names, and caches nothing of it', () => {
+it('gives up on text that is dense with names, and leaves the original redactor usable', () => {
   const text = fill('key:"');
   expect(() => redactor.limitedTo(CHARS).text(text)).toThrow('too much work');
   expect(redactor.text(text)).toBe(createRedactor().text(text));
