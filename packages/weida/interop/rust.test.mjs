@@ -1,5 +1,5 @@
 // Each pattern against weida's Rust crates, in both roles and on both transports. A case is left
-// out where one of Rust's own limits applies. docs/reference/compatibility.md lists them.
+// out where one of Rust's own limits applies. spec/weida-wire-v0.md lists them.
 import { reserveUdpPort } from '@aepkit/testkit/quic';
 import { describe, expect, it } from 'vitest';
 

@@ -71,7 +71,7 @@ it('the compatibility page says what the adapters declare', async () => {
   const parts: Readonly<Record<string, string>> = {
     agents: table(Object.values(COLUMNS), agents.map(summary)),
     steering: table(Object.keys(ACTIONS), agents.map(actions)),
-    signals: table(Object.values(SIGNALS), agents.filter(hasSignals).map(signals)),
+    signals: agents.filter(hasSignals).map(signals).join('\n'),
     'foreign hooks': ADAPTERS.flatMap(foreignHooks).join('\n'),
     'each agent': agents.map(section).join('\n'),
   };
@@ -142,7 +142,11 @@ function hasSignals({ coverage }: RecordedAgent): boolean {
 
 function signals({ hookSettings: { title }, coverage }: RecordedAgent): string {
   const names = Object.keys(SIGNALS) as (keyof typeof SIGNALS)[];
-  return row([title, ...names.map((name) => coverage.signals?.[name] ?? '')]);
+  const items = names.flatMap((name) => {
+    const shown = coverage.signals?.[name];
+    return shown === undefined ? [] : [`  - ${SIGNALS[name]}: ${shown}`];
+  });
+  return [`- ${title}`, ...items].join('\n');
 }
 
 function section({ hookSettings, coverage }: RecordedAgent): string {
