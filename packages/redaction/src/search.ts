@@ -4,7 +4,7 @@ import type { PackedTable } from './trigger-table.js';
 
 /** Patterns share these bits, which let a list of rules skip most of them at a glance. */
 const BITS = 29;
-/** The bit of a rule that has no triggers, and so always runs. */
+/** The bit of a rule that has no triggers. Every scan has it, so such a rule always runs. */
 export const ALWAYS: number = 1 << BITS;
 
 /** Returns the bit of the pattern at an index of the table. */

@@ -5,6 +5,7 @@ import { BoundedMap, ignoreErrors, isEscaped } from '@aepkit/utils';
 import { decode } from './decode.js';
 import { isDistinctive, isOrdinary } from './distinctive.js';
 import { type Edit, SECRET } from './edit.js';
+import { Scan } from './search.js';
 import { decodeTerminal, followsCode } from './terminal.js';
 import { detach, type Span, textBefore, toJsonSource } from './text.js';
 import { MATCH_WORK, type Spend } from './work.js';
@@ -99,7 +100,11 @@ export function remember(memory: SecretMemory, text: string, edits: readonly Edi
     if (end - start > MAX_SECRET_CHARS) continue;
     const match = text.slice(start, end);
     // The secret may have been found in a JSON string or in a URL, and be repeated as plain text.
-    for (const secret of unique(match, decode(match)?.text, decodeTerminal(match)?.text)) {
+    for (const secret of unique(
+      match,
+      decode(match)?.text,
+      decodeTerminal(new Scan(match))?.text,
+    )) {
       if (confidence === 'certain' || isDistinctive(secret)) memory.add(secret);
     }
   }

@@ -3,6 +3,7 @@ import { describe, expect, it } from 'vitest';
 
 import { SECRET } from '../src/edit.js';
 import { createRedactor } from '../src/index.js';
+import { Scan } from '../src/search.js';
 import { decodeTerminal } from '../src/terminal.js';
 import { example } from './examples.js';
 
@@ -116,7 +117,7 @@ it('remembers a secret without the codes inside it', () => {
 it.each(['\x1b[32mok\x1b[0m\r\n', String.raw`C:\etc\bin /^[\w-]+\b/ /^Merge/ \end{table}`])(
   'spares %j a second reading',
   (text) => {
-    expect(decodeTerminal(text)).toBeUndefined();
+    expect(decodeTerminal(new Scan(text))).toBeUndefined();
   },
 );
 
@@ -125,6 +126,8 @@ it.each([
   ...['1', ';', ' ', '1 '].flatMap((run) => ['\x1b[', '\x1b]', '\x1b'].map((head) => [head, run])),
 ])('takes linear work for %j and a run of %j', (head, piece) => {
   for (const tail of ['§', 'H', 'z']) {
-    expect(isLinear(piece, (run) => decodeTerminal(`\\e7${head}${run}${tail}`))).toBe(true);
+    expect(isLinear(piece, (run) => decodeTerminal(new Scan(`\\e7${head}${run}${tail}`)))).toBe(
+      true,
+    );
   }
 });

@@ -31,3 +31,15 @@ it('shares its limit with the redactors made from it', () => {
     }
   }).toThrow('too much work');
 });
+
+it.each([
+  ['a short word', (index: number) => `pass${index}`],
+  ['names of keys', (index: number) => ({ pk: index, key: `AB-${index}` })],
+  ['usage counts', (index: number) => ({ input_tokens: index, output_tokens: index })],
+  ['the same message', () => 'no key!'],
+])('a limited redactor handles JSON with rows of %s', (_, createRow) => {
+  const rows = Array.from({ length: 500 }, (_, index) => createRow(index));
+  // An Event's content can be redacted twice within one limit.
+  const limited = redactor.limitedTo(JSON.stringify(rows).length / 2);
+  expect(limited.value(rows)).toEqual(rows);
+});
