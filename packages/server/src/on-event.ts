@@ -16,18 +16,13 @@ export interface OnEventOptions {
    * time and in order, while different sessions run concurrently. With a durable log, calls
    * continue after a restart, and if servers share the log, only one makes them.
    *
-   * A call that fails is retried until it succeeds, with a backoff of up to 30 seconds. A slow one
-   * is left to finish. Either way, only its own session waits, and you're told through `logger`, or
-   * else on the console. To skip an Event, catch the error.
+   * A call that fails is retried until it succeeds, and only its own session waits. To skip an
+   * Event, catch the error. Failures, slow calls and Events that the log has dropped unhandled are
+   * reported to `logger`, or else on the console.
    *
-   * `close` goes on making calls for five seconds, and waits up to 30 for those in progress. So
-   * does a server that has lost its turn. After that, or after a crash, a call may be repeated. The
-   * two can also overlap if a server was frozen or cut off from its database. `close` logs an error
-   * if a restart would lose any calls.
-   *
-   * Retention doesn't wait: if the log drops an unhandled Event, `logger` gets `replay-evicted`.
-   * Events without a session count as one session, and wait only in memory. With a log in memory,
-   * an Event that it has no room for can overtake earlier ones.
+   * `close` waits up to 30 seconds for calls in progress. After that, a crash or a freeze, a call
+   * may be repeated, and the two can overlap. Events without a session count as one session, and
+   * wait only in memory.
    */
   readonly onEvent?: ((event: AepEvent) => unknown) | undefined;
   /**
@@ -42,7 +37,13 @@ export interface OnEventOptions {
   readonly onEventTimeoutMs?: number | undefined;
 }
 
-/** @throws RangeError if the timeout is invalid */
+/**
+ * Retries back off up to 30 seconds. While it closes, it goes on making calls for five seconds, and
+ * logs an error if a restart would lose any. Retention doesn't wait for it, and an Event for
+ * which a log in memory has no room can overtake earlier ones.
+ *
+ * @throws RangeError if the timeout is invalid
+ */
 export function watchEvents(
   events: EventLog,
   options: OnEventOptions & { readonly logger?: Logger | undefined },

@@ -3,7 +3,7 @@
 import type { JsonValue } from '@aepkit/envelope';
 
 import { numberAt, stringAt } from './activity.js';
-import { formatCost } from './format.js';
+import { formatCost } from './cost-text.js';
 
 /**
  * The `subject` of a guardrail's request, and the payload member that holds the reason. Stored

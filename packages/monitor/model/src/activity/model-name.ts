@@ -1,6 +1,6 @@
 import { capitalize } from '@aepkit/utils';
 
-import { visibleText } from './format.js';
+import { visibleText } from './visible-text.js';
 
 /** A provider or region before the id. */
 const PREFIX = /^.*\/|^(?:[a-z]+\.)+/;

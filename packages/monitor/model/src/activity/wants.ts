@@ -1,8 +1,8 @@
 // Describes requests and decisions for the page, the CLI and notifications.
-import { nameTool } from './format.js';
 import { GUARDRAIL_SUBJECT } from './guardrails.js';
 import type { Request } from './rows.js';
 import { findToolAction, type ToolAction } from './tools.js';
+import { nameTool } from './visible-text.js';
 
 /** `verb` is followed by the call's input, or by `object` if that isn't stored. */
 interface RequestPhrase {

@@ -6,10 +6,10 @@ import { useState } from 'preact/hooks';
 
 import { type Loaded, useResource } from '../../../data/load.js';
 import { api } from '../../../data/source.js';
-import { readNumber, readQuery, setQuery } from '../../../lib/route.js';
-import { announce } from '../../../ui/announce.js';
+import { readNumber, readQuery } from '../../../lib/route.js';
 import { MAX_CHANGED_FILES } from '../shared/tab.js';
 import type { Scope } from './file.js';
+import { useReviewMark } from './use-review-mark.js';
 
 export interface ChangesView {
   readonly scope: Scope;
@@ -25,45 +25,42 @@ export interface ChangesView {
   readonly markReviewed: () => Promise<void>;
 }
 
-/** @param allChanges the session's latest changes */
-export function useChanges(
-  session: Session,
-  allChanges: Loaded<ChangedFiles>,
-): Loaded<ChangesView> {
+/** @param latest all of the session's changes, which are reloaded as the agent works */
+export function useChanges(session: Session, latest: Loaded<ChangedFiles>): Loaded<ChangesView> {
   const { review, mark } = useReviewMark(session);
   const requestedScope = readScope(session.sessionId, review?.lastEdit);
-  const key = JSON.stringify(requestedScope);
-  const [snapshot, setSnapshot] = useState<{ key: string; until: string }>();
-  const until = snapshot?.key === key ? snapshot.until : undefined;
-  const loaded = useResource(
-    allChanges.data && `${key} ${until}`,
-    () => loadChanges(requestedScope, until),
-    {
-      revision: allChanges.data,
-    },
-  );
-  if (loaded.data === undefined || allChanges.data === undefined) {
-    return { ...(allChanges.data ? loaded : allChanges), data: undefined };
-  }
+  const { heldAt, holdAt, key } = useHeldEdit(requestedScope);
+  const shown = useResource(latest.data && key, () => loadChanges(requestedScope, heldAt), {
+    revision: latest.data,
+  });
+  if (latest.data === undefined) return { ...latest, data: undefined };
+  if (shown.data === undefined) return { ...shown, data: undefined };
 
-  const { scope, changes } = loaded.data;
+  const { scope, changes } = shown.data;
   // A turn is never marked as reviewed, so its changes stay live.
   const lastEdit = scope.turn === undefined && changes.total > 0 ? changes.lastEdit : null;
   const canMark = lastEdit !== null && lastEdit !== review?.lastEdit;
   const view: ChangesView = {
-    ...loaded.data,
+    ...shown.data,
     reviewedAt: review?.time,
-    isBehind: until !== undefined && until !== allChanges.data.lastEdit,
+    isBehind: heldAt !== undefined && heldAt !== latest.data.lastEdit,
     canMark,
     hold() {
-      if (until === undefined && lastEdit !== null && !loaded.isStale) {
-        setSnapshot({ key, until: lastEdit });
-      }
+      if (heldAt === undefined && lastEdit !== null && !shown.isStale) holdAt(lastEdit);
     },
-    release: () => setSnapshot(undefined),
+    release: () => holdAt(undefined),
     markReviewed: () => (canMark ? mark(lastEdit) : Promise.resolve()),
   };
-  return { ...loaded, data: view };
+  return { ...shown, data: view };
+}
+
+/** Remembers the last edit to show, which only applies to the scope in which it was chosen. */
+function useHeldEdit(scope: Scope) {
+  const scopeKey = JSON.stringify(scope);
+  const [held, setHeld] = useState<{ scopeKey: string; edit: string | undefined }>();
+  const heldAt = held?.scopeKey === scopeKey ? held.edit : undefined;
+  const holdAt = (edit: string | undefined): void => setHeld({ scopeKey, edit });
+  return { heldAt, holdAt, key: `${scopeKey} ${heldAt}` };
 }
 
 function readScope(sessionId: number, reviewedEdit: string | undefined): Scope {
@@ -89,21 +86,4 @@ async function loadChanges(
   const { files } = await read({ ...fullScope, until: scope.after });
   const changedPaths = new Set(changes.files.map(({ path }) => path));
   return { scope, changes, reviewedFiles: files.filter(({ path }) => !changedPaths.has(path)) };
-}
-
-/** Keeps a local copy of the review mark, since old sessions don't get live updates. */
-function useReviewMark({ sessionId, review }: Session) {
-  const [localMark, setLocalMark] = useState<{
-    review: Session['review'];
-    replaces: number | undefined;
-  }>();
-  const mark = async (lastEdit: string): Promise<void> => {
-    const body = { reviewed: lastEdit };
-    await api.call('PUT /api/sessions/{sessionId}/marks', { sessionId, body });
-    setLocalMark({ review: { lastEdit, time: Date.now() }, replaces: review?.time });
-    setQuery({ all: null, file: null });
-    announce('Marked as reviewed');
-  };
-  const isLocalNewer = localMark !== undefined && localMark.replaces === review?.time;
-  return { review: isLocalNewer ? localMark.review : review, mark };
 }
