@@ -51,7 +51,11 @@ export class QuicConnection {
   readonly #onHandshake: (error?: QuicError) => void;
   readonly #cancelHandshakeTimer: () => void;
   readonly #streamHost: StreamHost;
-  readonly #streams = new Map<number, QuicStream>();
+  /**
+   * An ended stream is taken out of its box. V8 links each table that a `Map` replaces to the next
+   * one, so whatever was in them stays alive until a full garbage collection.
+   */
+  readonly #streams = new Map<number, { stream: QuicStream | undefined }>();
   readonly #changed = new Wakeup();
   /**
    * Stream ids reserved by `canOpen`, because quinn can only check capacity by opening a stream.
@@ -76,7 +80,7 @@ export class QuicConnection {
       quinn,
       call: (name, id, a, b) => this.#call(name, id, a, b),
       wake: () => endpoint.wake(this),
-      onEnded: (id) => this.#streams.delete(id),
+      onEnded: (id) => this.#removeStream(id),
     };
   }
 
@@ -190,12 +194,18 @@ export class QuicConnection {
 
   #addStream(id: number, kind: StreamKind, opener: 'local' | 'peer'): QuicStream {
     const stream = new QuicStream(this.#streamHost, id, kind, opener);
-    this.#streams.set(id, stream);
+    this.#streams.set(id, { stream });
     return stream;
   }
 
+  #removeStream(id: number): void {
+    const box = this.#streams.get(id);
+    if (box !== undefined) box.stream = undefined;
+    this.#streams.delete(id);
+  }
+
   #handleEvent(event: QuinnEvent): void {
-    if (event.stream >= 0) this.#streams.get(event.stream)?.handle(event);
+    if (event.stream >= 0) this.#streams.get(event.stream)?.stream?.handle(event);
     else if (event.kind === 'capacity') this.#notify();
     else if (event.kind === 'connected') this.#establish();
     else this.#end(toCloseReason(event, this.isEstablished));
@@ -223,7 +233,7 @@ export class QuicConnection {
       }
     }
     this.closeReason = reason;
-    const streams = [...this.#streams.values()];
+    const streams = [...this.#streams.values()].flatMap(({ stream }) => stream ?? []);
     for (const stream of streams) stream.detach(reason);
 
     // Send the close frame before `onClosed` closes the socket.

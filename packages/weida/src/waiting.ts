@@ -1,6 +1,7 @@
 import { after, isInstance, systemTimers } from '@aepkit/utils';
 
-import { WeidaError } from './errors.js';
+import { noop, WeidaError } from './errors.js';
+import { LinkedList } from './linked-list.js';
 
 /**
  * Starts a timeout for something that the peer has to send, and returns a function that cancels it.
@@ -26,7 +27,7 @@ export function countdown(ms: number): () => number {
 
 /** A counting semaphore that serves waiters in FIFO order. */
 export class Semaphore {
-  readonly #waiters = new Set<() => void>();
+  readonly #waiters = new LinkedList<() => void>();
   #freeSlots: number;
 
   constructor(size: number) {
@@ -42,9 +43,12 @@ export class Semaphore {
    * wait.
    */
   acquire(callback: () => void): () => void {
-    if (this.tryAcquire()) callback();
-    else this.#waiters.add(callback);
-    return () => this.#waiters.delete(callback);
+    if (this.tryAcquire()) {
+      callback();
+      return noop;
+    }
+    const node = this.#waiters.push(callback);
+    return () => this.#waiters.delete(node);
   }
 
   /** Resolves with a slot held, or rejects if the call is canceled first. */
@@ -66,12 +70,9 @@ export class Semaphore {
 
   /** Passes a slot to the first waiting caller, or frees it. */
   release(): void {
-    const [next] = this.#waiters;
+    const next = this.#waiters.shift();
     if (next === undefined) this.#freeSlots++;
-    else {
-      this.#waiters.delete(next);
-      next();
-    }
+    else next();
   }
 }
 

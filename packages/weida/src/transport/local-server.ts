@@ -12,6 +12,7 @@ import {
 } from '@aepkit/weida-codec/local';
 
 import { toApplicationCode, toWeidaError, WeidaError } from '../errors.js';
+import { LinkedList, type ListNode } from '../linked-list.js';
 import type { Settings } from '../options.js';
 import { type Cancellation, peerTimeout, Semaphore } from '../waiting.js';
 import { reportError } from '../warnings.js';
@@ -48,6 +49,8 @@ interface PendingSocket {
   stopWaiting?: () => void;
 }
 
+type PendingNode = ListNode<PendingSocket>;
+
 /** Groups are looked up by a token's first six bytes, then compared in full in constant time. */
 const groupKey = (token: Uint8Array): number => Buffer.from(token).readUIntBE(0, 6);
 
@@ -65,7 +68,7 @@ export class Acceptor {
   readonly #slots: Semaphore;
   readonly #links = new Map<number, ServerLink>();
   /** Oldest first. */
-  readonly #pendingSockets = new Set<PendingSocket>();
+  readonly #pendingSockets = new LinkedList<PendingSocket>();
 
   constructor(listener: LocalListener, settings: Settings, onLink: (link: Link) => void) {
     this.#listener = listener;
@@ -80,8 +83,9 @@ export class Acceptor {
     const pending: PendingSocket = {
       socket,
       rest: EMPTY,
-      cancelTimer: peerTimeout(this.#settings.helloTimeoutMs, () => this.#expire(pending)),
+      cancelTimer: peerTimeout(this.#settings.helloTimeoutMs, () => this.#expire(node)),
     };
+    const node = this.#pendingSockets.push(pending);
     const onData = (bytes: Buffer): void => {
       try {
         pending.rest = pending.rest.length === 0 ? bytes : Buffer.concat([pending.rest, bytes]);
@@ -90,21 +94,20 @@ export class Acceptor {
         socket.off('data', onData).off('end', onGone);
         pending.rest = result.rest;
         pending.role = result.preamble.role;
-        this.#route(pending, result.preamble);
+        this.#route(node, result.preamble);
       } catch (error) {
-        this.#drop(pending, toWeidaError(error));
+        this.#drop(node, toWeidaError(error));
       }
     };
-    const onGone = (): void => this.#drop(pending);
-    this.#pendingSockets.add(pending);
+    const onGone = (): void => this.#drop(node);
     socket.on('data', onData).on('end', onGone).on('error', onGone);
   }
 
   /** Reads the backlog, and drops the pending sockets that carry no message. */
   async finish(): Promise<void> {
     await this.#listener.readBacklog();
-    for (const pending of this.#pendingSockets) {
-      if (pending.role !== 'transfer') this.#drop(pending);
+    for (const node of this.#pendingSockets.nodes()) {
+      if (node.item.role !== 'transfer') this.#drop(node);
     }
   }
 
@@ -113,13 +116,14 @@ export class Acceptor {
     const max = Math.max(MIN_PENDING, this.#settings.maxConnections * PENDING_PER_CONNECTION);
     if (this.#pendingSockets.size < max) return;
 
-    const [oldest] = this.#pendingSockets;
+    const oldest = this.#pendingSockets.first;
     const message =
       'closed a connection because too many are waiting. Check the clients, or raise maxConnections';
     if (oldest !== undefined) this.#drop(oldest, new WeidaError('limit-exceeded', message));
   }
 
-  #route(pending: PendingSocket, preamble: LocalPreamble): void {
+  #route(node: PendingNode, preamble: LocalPreamble): void {
+    const pending = node.item;
     const identity = this.#listener.identify(pending.socket);
     if (identity === undefined) {
       throw new WeidaError(
@@ -128,7 +132,7 @@ export class Acceptor {
       );
     }
     if (preamble.role === 'control') {
-      this.#admit(pending, this.#slots, () => this.#addLink(pending, identity));
+      this.#admit(node, this.#slots, () => this.#addLink(pending, identity));
       return;
     }
 
@@ -138,24 +142,25 @@ export class Acceptor {
       if (preamble.role === 'transfer') {
         // Its sender may already consider it delivered, so only `#makeRoom` limits its wait.
         pending.cancelTimer();
-        this.#admit(pending, link.slots, () => link.add(pending));
+        this.#admit(node, link.slots, () => link.add(pending));
       } else {
-        this.#admit(pending, link.reverseSlots, () => link.park(pending.socket));
+        this.#admit(node, link.reverseSlots, () => link.park(pending.socket));
       }
     } else if (link === undefined && preamble.role === 'reverse') {
       // Probably parked by a subscriber that just left, so nothing is lost.
-      this.#drop(pending);
+      this.#drop(node);
     } else {
       const message = `closed a connection of user ${credentials.user}: its token has expired or belongs to another process`;
-      this.#drop(pending, new WeidaError('rejected', message));
+      this.#drop(node, new WeidaError('rejected', message));
     }
   }
 
   /** Calls back when there is a free slot. Until then, the socket is not read. */
-  #admit(pending: PendingSocket, slots: Semaphore | ReservedSlots, callback: () => void): void {
+  #admit(node: PendingNode, slots: Semaphore | ReservedSlots, callback: () => void): void {
+    const pending = node.item;
     if (!slots.isFree) pending.socket.pause();
     pending.stopWaiting = slots.acquire(() => {
-      this.#pendingSockets.delete(pending);
+      this.#pendingSockets.delete(node);
       pending.cancelTimer();
       // If a slot was free, `acquire` has not returned yet.
       if (pending.stopWaiting === undefined) callback();
@@ -177,10 +182,10 @@ export class Acceptor {
     this.#onLink(link);
   }
 
-  #expire(pending: PendingSocket): void {
-    if (pending.stopWaiting === undefined) {
+  #expire(node: PendingNode): void {
+    if (node.item.stopWaiting === undefined) {
       this.#drop(
-        pending,
+        node,
         new WeidaError(
           'negotiation-failed',
           'closed a client that sent no preamble within helloTimeoutMs. Check that it speaks weida',
@@ -188,7 +193,7 @@ export class Acceptor {
       );
     } else {
       this.#drop(
-        pending,
+        node,
         new WeidaError(
           'limit-exceeded',
           'closed a connection that timed out waiting for a slot. Raise maxConnections or maxLocalStreams',
@@ -197,8 +202,9 @@ export class Acceptor {
     }
   }
 
-  #drop(pending: PendingSocket, error?: WeidaError): void {
-    if (!this.#pendingSockets.delete(pending)) return;
+  #drop(node: PendingNode, error?: WeidaError): void {
+    if (!this.#pendingSockets.delete(node)) return;
+    const pending = node.item;
     const { socket, rest, role = 'transfer' } = pending;
     pending.cancelTimer();
     pending.stopWaiting?.();
@@ -228,7 +234,7 @@ class ServerLink extends Link implements LocalGroup {
   readonly #control: PendingSocket;
   readonly #listener: LocalListener;
   readonly #helloStream: SocketStream;
-  readonly #parked = new Set<Socket>();
+  readonly #parked = new LinkedList<Socket>();
   readonly #openQueue = new OpenQueue();
   /**
    * Whether a used reverse socket is being kept open until the burst ends. Closing is slow, but
@@ -310,13 +316,13 @@ class ServerLink extends Link implements LocalGroup {
    * Parks a reverse connection that already holds a slot. Anything the peer writes is discarded.
    */
   park(socket: Socket): void {
-    this.#parked.add(socket);
+    const node = this.#parked.push(socket);
     // `end` fires for both a close and a half-close, but an empty write only fails after a close.
     socket.on('end', () => {
-      if (this.#parked.has(socket)) socket.write(EMPTY);
+      if (node.isLinked) socket.write(EMPTY);
     });
     socket.on('close', () => {
-      if (this.#parked.delete(socket)) this.reverseSlots.release();
+      if (this.#parked.delete(node)) this.reverseSlots.release();
     });
     socket.resume();
     if (socket.readableEnded) socket.write(EMPTY);
@@ -326,9 +332,8 @@ class ServerLink extends Link implements LocalGroup {
   }
 
   override tryOpen(): Stream | undefined {
-    const [socket] = this.#parked;
-    if (socket === undefined || !this.live) return undefined;
-    this.#parked.delete(socket);
+    const socket = this.live ? this.#parked.shift() : undefined;
+    if (socket === undefined) return undefined;
     const stream = new SocketStream(socket, 'reverse', this.settings, this.#helloStream.framing);
     stream.onClose(() => this.reverseSlots.release());
     if (!this.#hasDelayedClose) {

@@ -1,4 +1,5 @@
 import { WeidaError } from '../errors.js';
+import { LinkedList } from '../linked-list.js';
 import type { Cancellation } from '../waiting.js';
 import type { Stream } from './stream.js';
 
@@ -13,7 +14,7 @@ interface Waiter {
 
 /** A FIFO queue of callers waiting for the peer to allow another stream. */
 export class OpenQueue {
-  readonly #waiters = new Set<Waiter>();
+  readonly #waiters = new LinkedList<Waiter>();
   #error: WeidaError | undefined;
 
   /** Resolves to the first stream that `tryOpen` returns. */
@@ -24,10 +25,9 @@ export class OpenQueue {
     if (stream !== undefined) return stream;
 
     return new Promise((resolve, reject) => {
-      const waiter = { resolve, reject, tryOpen };
-      this.#waiters.add(waiter);
+      const node = this.#waiters.push({ resolve, reject, tryOpen });
       cancellation?.onCancel((error) => {
-        this.#waiters.delete(waiter);
+        this.#waiters.delete(node);
         reject(error);
       });
     });
@@ -35,18 +35,17 @@ export class OpenQueue {
 
   /** Call this when a stream may be free. */
   retry(): void {
-    for (const waiter of this.#waiters) {
-      const stream = waiter.tryOpen();
+    for (let node = this.#waiters.first; node !== undefined; node = this.#waiters.first) {
+      const stream = node.item.tryOpen();
       if (stream === undefined) return;
-      this.#waiters.delete(waiter);
-      waiter.resolve(stream);
+      this.#waiters.delete(node);
+      node.item.resolve(stream);
     }
   }
 
   /** Rejects the waiting callers, and all later ones. */
   fail(error: WeidaError): void {
     this.#error = error;
-    for (const { reject } of this.#waiters) reject(error);
-    this.#waiters.clear();
+    while (this.#waiters.size > 0) this.#waiters.shift()?.reject(error);
   }
 }

@@ -3,6 +3,7 @@ import type { Socket } from 'node:net';
 import { backgroundTimers, delay } from '@aepkit/utils';
 
 import { noop, WeidaError } from '../errors.js';
+import { LinkedList } from '../linked-list.js';
 import type { Settings } from '../options.js';
 import { Condition, Semaphore } from '../waiting.js';
 import type { Connection } from './local-handshake.js';
@@ -30,7 +31,7 @@ interface PoolHost {
 export class ReversePool {
   readonly #host: PoolHost;
   readonly #size: number;
-  readonly #parkedSockets = new Set<Socket>();
+  readonly #parkedSockets = new LinkedList<Socket>();
   /**
    * Caps reverse connections, parked or in use, so that unread messages can't take the slots we
    * need for CREDIT and CURSOR frames.
@@ -101,19 +102,19 @@ export class ReversePool {
     const { socket } = connection;
     if (this.#closeReason === undefined) writeNow(socket, this.#host.preamble());
     else socket.destroy();
-    this.#parkedSockets.add(socket);
+    const node = this.#parkedSockets.push(socket);
     return new Promise((resolve) => {
       socket.on('end', () => {
-        if (this.#parkedSockets.has(socket)) socket.destroy();
+        if (node.isLinked) socket.destroy();
       });
       socket.on('close', () => {
-        if (this.#parkedSockets.delete(socket)) resolve('unused');
+        if (this.#parkedSockets.delete(node)) resolve('unused');
       });
       connection.onBytes = (bytes) => {
         // Replacing a socket is slow. If all other sockets of this link are still parked, it can
         // wait, so that other subscriptions get their messages first.
         const hasReserve = this.#parkedSockets.size === this.#size && this.#parkedSockets.size > 1;
-        this.#parkedSockets.delete(socket);
+        this.#parkedSockets.delete(node);
         const stream = this.#host.createStream(connection);
         const timeToReplace = hasReserve ? endOfBurst() : nextReplacementTick();
         stream.closeAfter = timeToReplace.then(() => resolve('used'));

@@ -5,6 +5,7 @@
 import { after, backgroundTimers } from '@aepkit/utils';
 
 import { MESSAGE_OVERHEAD_BYTES } from '../byte-budget.js';
+import { LinkedList, type ListNode } from '../linked-list.js';
 import type { Settings } from '../options.js';
 
 /**
@@ -31,7 +32,7 @@ interface Entry {
 
 /** Tracks a connection's one-way messages, starting at the oldest unfinished one. */
 export class SendWindow {
-  readonly #entries = new Set<Entry>();
+  readonly #entries = new LinkedList<Entry>();
   readonly #streamWindowBytes: number;
   readonly #maxBytes: number;
   readonly #onRoom: () => void;
@@ -59,7 +60,7 @@ export class SendWindow {
   add(payloadBytes: number): Reservation {
     const bytes = Math.min(payloadBytes + MESSAGE_OVERHEAD_BYTES, this.#streamWindowBytes);
     const entry = { bytes, isWritten: false, blockedAt: performance.now() };
-    this.#entries.add(entry);
+    this.#entries.push(entry);
     this.#bytes += bytes;
     let writtenBytes = 0;
     return {
@@ -72,18 +73,15 @@ export class SendWindow {
       },
       onWritten: () => {
         entry.isWritten = true;
-        for (const first of this.#entries) {
-          if (!first.isWritten) break;
-          this.#remove(first);
-        }
+        while (this.#entries.first?.item.isWritten === true) this.#remove(this.#entries.first);
       },
     };
   }
 
   #skipLiveStream(): void {
-    const [first] = this.#entries;
+    const first = this.#entries.first?.item;
     if (first !== undefined && performance.now() - first.blockedAt >= LIVE_AFTER_MS) {
-      for (const entry of this.#entries) if (entry.isWritten) this.#remove(entry);
+      for (const node of this.#entries.nodes()) if (node.item.isWritten) this.#remove(node);
     }
     if (this.#hasTimer) return;
     this.#hasTimer = true;
@@ -93,9 +91,9 @@ export class SendWindow {
     });
   }
 
-  #remove(entry: Entry): void {
-    this.#entries.delete(entry);
-    this.#releaseBytes(entry);
+  #remove(node: ListNode<Entry>): void {
+    this.#entries.delete(node);
+    this.#releaseBytes(node.item);
   }
 
   #releaseBytes(entry: Entry): void {
