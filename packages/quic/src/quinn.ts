@@ -52,6 +52,8 @@ export interface QuinnEvent {
   readonly code: number;
 }
 
+const NO_EVENTS: readonly QuinnEvent[] = [];
+
 /** An IP address with a UDP port. */
 export interface Address {
   readonly address: string;
@@ -148,6 +150,7 @@ export class Quinn {
   /** Returns and clears the pending events. */
   takeEvents(): readonly QuinnEvent[] {
     const events = this.#events;
+    if (events.length === 0) return NO_EVENTS;
     this.#events = [];
     return events;
   }

@@ -67,7 +67,7 @@ export class QuicStream implements AsyncIterable<Uint8Array> {
 
     const { quinn } = this.#host;
     const length = this.#host.call('read_stream', this.#id, maxBytes);
-    const [end] = quinn.takeEvents();
+    const end = quinn.takeEvents()[0];
     if (end?.kind === 'ended') this.#endReading('fin');
     else if (end !== undefined) this.#endReading(streamError('reset', end.code));
     // Reading gives the sender new credit.
@@ -88,7 +88,9 @@ export class QuicStream implements AsyncIterable<Uint8Array> {
     if (this.writeEnd !== undefined) return 0;
     this.#host.wake();
     for (let offset = 0; ; offset += BUFFER_BYTES) {
-      const length = this.#host.quinn.put(bytes.subarray(offset, offset + BUFFER_BYTES));
+      const chunk =
+        bytes.length <= BUFFER_BYTES ? bytes : bytes.subarray(offset, offset + BUFFER_BYTES);
+      const length = this.#host.quinn.put(chunk);
       const isFinalChunk = offset + length === bytes.length;
       const written = this.#host.call(
         'write_stream',

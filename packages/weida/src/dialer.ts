@@ -29,6 +29,11 @@ const RETRYABLE: readonly WeidaErrorCode[] = [
   'rejected',
 ];
 
+export interface OpenedStream {
+  readonly session: Session;
+  readonly stream: Stream;
+}
+
 /**
  * Maintains a client's connection for one path (weida §2.5). It connects on demand, and backs off
  * after failures.
@@ -80,6 +85,14 @@ export class Dialer {
     return this.#attempt;
   }
 
+  /** Like `open`, but only if that needs no waiting. */
+  openNow(use: StreamUse): OpenedStream | undefined {
+    const session = this.#lastSession;
+    if (session === undefined || session.link.endReason !== undefined) return undefined;
+    const stream = session.link.openNow?.(use);
+    return stream && { session, stream };
+  }
+
   /**
    * Opens a stream, retrying until the call is canceled. That's safe because nothing has been sent
    * yet.
@@ -90,7 +103,7 @@ export class Dialer {
     cancellation: Cancellation,
     use: StreamUse,
     expectsReport: boolean,
-  ): Promise<{ session: Session; stream: Stream }> {
+  ): Promise<OpenedStream> {
     for (;;) {
       try {
         const session = await cancellation.race(this.session());

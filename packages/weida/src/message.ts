@@ -149,12 +149,18 @@ export class Message implements AsyncIterable<Uint8Array> {
   /** Yields the payload in chunks. It is complete only if the loop ends without an error. */
   async *[Symbol.asyncIterator](): AsyncGenerator<Uint8Array, void, undefined> {
     this.#startReading();
-    let chunk = await this.#next();
+    let isUnfinished = false;
     try {
-      for (; chunk !== undefined; chunk = await this.#next()) yield chunk;
+      while (!this.transfer.stream.isFullyRead) {
+        const chunk = this.#nextNow() ?? (await this.#next());
+        if (chunk === undefined) break;
+        isUnfinished = true;
+        yield chunk;
+      }
+      isUnfinished = false;
     } finally {
-      // The consumer stopped early.
-      if (chunk !== undefined) this.discard();
+      // The consumer stopped early, or reading failed midway.
+      if (isUnfinished) this.discard();
     }
   }
 
@@ -162,8 +168,7 @@ export class Message implements AsyncIterable<Uint8Array> {
   async collect(checkLength: (length: number) => void): Promise<Uint8Array> {
     const { stream, session } = this.transfer;
     this.#startReading();
-    let payload = stream.readNow() ?? Buffer.alloc(0);
-    this.bytesRead = payload.length;
+    let payload = this.#nextNow() ?? Buffer.alloc(0);
     const cancelTimer = stream.isReadEnded
       ? undefined
       : stream.abortAfter(session.link.settings.idleTimeoutMs);
@@ -195,6 +200,12 @@ export class Message implements AsyncIterable<Uint8Array> {
       );
     }
     this.#hasReader = true;
+  }
+
+  #nextNow(): Uint8Array | undefined {
+    const chunk = this.transfer.stream.readNow();
+    this.bytesRead += chunk?.length ?? 0;
+    return chunk;
   }
 
   async #next(): Promise<Uint8Array | undefined> {

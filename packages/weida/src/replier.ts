@@ -87,9 +87,9 @@ async function writeReply(
   const { header, body } = toOutgoing(undefined, payload, request.replyHeader);
   const { replyReport } = request;
   const reportFields = replyReport && session.reports.requestWithTimeout(replyReport, stream);
-  const head = encodeHead({ ...header, ...reportFields }, session.agreed);
+  const head = encodeHead(reportFields ? { ...header, ...reportFields } : header, session.agreed);
   const { replyTimeout } = request;
-  if (replyTimeout === undefined) return writeTransfer(stream, head, body);
+  if (replyTimeout === undefined) return await writeTransfer(stream, head, body);
 
   replyTimeout.throwIfAborted();
   const { idleTimeoutMs } = stream;

@@ -14,8 +14,6 @@ import {
   type ErrorFrame,
   type Frame,
   FRAME_KINDS,
-  type FrameEvent,
-  FrameReader,
   type GuaranteeSet,
   hello,
   type HelloFrame,
@@ -25,12 +23,13 @@ import {
 } from '@aepkit/weida-codec';
 
 import { asIndeterminate, fromWire, noop, toError, toWeidaError, WeidaError } from './errors.js';
+import { type Head, HeadReader } from './head-reader.js';
 import { type ReleasedMessage, ReorderBuffer, SequenceCounter, sequenceScope } from './ordering.js';
 import { encodeHead } from './payload.js';
 import { Reports } from './reports.js';
 import type { Link } from './transport/link.js';
 import type { Stream } from './transport/stream.js';
-import { peerTimeout, Semaphore } from './waiting.js';
+import { NEXT_MICROTASK, peerTimeout, Semaphore } from './waiting.js';
 
 /** How long a message waits for its predecessors, which never arrive if they were dropped. */
 const REORDER_WAIT_MS = 1000;
@@ -54,14 +53,6 @@ export interface SessionHandler {
   onEnd?(session: Session, reason: WeidaError): void;
 }
 
-/** The start of a stream. `reader` can continue with the bytes after `events`. */
-interface Head {
-  readonly frame: Frame;
-  readonly reader: FrameReader;
-  /** Events after the header. */
-  readonly events: readonly FrameEvent[];
-}
-
 /** Speaks the protocol over one link, for clients and servers alike. */
 export class Session {
   readonly link: Link;
@@ -82,6 +73,8 @@ export class Session {
   #cancelReorderTimer: (() => void) | undefined;
   #reorder = new ReorderBuffer<Transfer>();
   #hasHello = false;
+  /** Incoming streams that wait for HELLO, for a slot or for their header. */
+  #waitingCount = 0;
 
   constructor(link: Link, handler: SessionHandler) {
     const { settings } = link;
@@ -148,8 +141,8 @@ export class Session {
    */
   async untilReceived(stream: Stream): Promise<void> {
     try {
-      const hasResponse = await stream.hasResponse();
-      if (hasResponse && !stream.isReplyDeclined) await this.readReply(stream);
+      if (!stream.isReadEnded) await stream.untilReadable();
+      if (stream.hasResponse && !stream.isReplyDeclined) await this.readReply(stream);
       else if (stream.failure !== undefined) throw toError(stream.failure);
     } finally {
       // Discard any unread reply. This is a no-op on a closed stream.
@@ -159,9 +152,13 @@ export class Session {
 
   /** Reads the header of a reply. Throws for an ERROR frame. */
   async readReply(stream: Stream): Promise<Transfer> {
-    const head = await this.#readHead(stream).catch((error: unknown) => {
+    let head: Head;
+    try {
+      const reader = new HeadReader(stream, this.link.settings);
+      head = reader.readNow() ?? (await reader.read());
+    } catch (error) {
       throw asIndeterminate(this.handleReadError(error));
-    });
+    }
     if (head.frame.kind === 'ERROR') throw fromWire('frame', head.frame.code, head.frame.message);
     // The reader allows only DATA and ERROR in a reply.
     return { session: this, stream, header: head.frame as DataFrame };
@@ -185,7 +182,16 @@ export class Session {
   /** Handles a stream that the other side has opened. */
   async #accept(stream: Stream): Promise<void> {
     try {
-      const head = await this.#readHeadWhenAllowed(stream);
+      const reader = new HeadReader(stream, this.link.settings);
+      let head: Head;
+      if (this.#canSkipWaiting(stream)) {
+        // Neither a handler nor closing the link may run inside the transport.
+        await NEXT_MICROTASK;
+        head = reader.readNow() ?? (await reader.read());
+        checkOpen(stream);
+      } else {
+        head = await this.#readHeadWhenAllowed(stream, reader);
+      }
       const { frame } = head;
       if (frame.kind === 'DATA') {
         this.#deliverInOrder({ session: this, stream, header: frame });
@@ -209,20 +215,29 @@ export class Session {
     if (this.link.endReason === undefined) this.#handler.onSubscription?.(this, frame);
   }
 
+  /** A stream that has ended can't stall, so it needs no slot. But it mustn't overtake others. */
+  #canSkipWaiting(stream: Stream): boolean {
+    return stream.isReadEnded && this.agreed !== undefined && this.#waitingCount === 0;
+  }
+
   /** Reads a header once HELLO has arrived (weida §2.2) and a `maxHeaderStreams` slot is free. */
-  async #readHeadWhenAllowed(stream: Stream): Promise<Head> {
-    if (this.agreed === undefined) {
-      if (await this.#carriesHello(stream)) return this.#readHello(stream);
-      await this.ready;
-    }
-    if (!this.#headerSlots.tryAcquire()) await this.#headerSlots.wait();
+  async #readHeadWhenAllowed(stream: Stream, reader: HeadReader): Promise<Head> {
+    this.#waitingCount++;
     try {
-      const head = await this.#readHead(stream);
-      // The link may have closed with a violation while this stream waited.
-      if (stream.isClosed) throw toError(stream.failure ?? 'canceled');
-      return head;
+      if (this.agreed === undefined) {
+        if (await this.#carriesHello(stream)) return await this.#readHello(reader);
+        await this.ready;
+      }
+      if (!this.#headerSlots.tryAcquire()) await this.#headerSlots.wait();
+      try {
+        const head = await reader.read();
+        checkOpen(stream);
+        return head;
+      } finally {
+        this.#headerSlots.release();
+      }
     } finally {
-      this.#headerSlots.release();
+      this.#waitingCount--;
     }
   }
 
@@ -240,37 +255,10 @@ export class Session {
   }
 
   /** HELLO bypasses `maxHeaderStreams`, so allow only one. */
-  #readHello(stream: Stream): Promise<Head> {
+  #readHello(reader: HeadReader): Promise<Head> {
     if (this.#hasHello) throw duplicateHelloError();
     this.#hasHello = true;
-    return this.#readHead(stream);
-  }
-
-  async #readHead(stream: Stream): Promise<Head> {
-    const reader = new FrameReader({
-      stream: stream.role,
-      maxHeaderBytes: this.link.settings.maxHeaderBytes,
-    });
-    const timeoutError = (): WeidaError =>
-      new WeidaError(
-        'timeout',
-        'the other side did not complete a header in time. Check its load, or raise headerTimeoutMs',
-      );
-    // An ended stream cannot make us wait, and HELLO has its own timer.
-    const cancelTimer =
-      stream.isReadEnded || stream.role === 'control'
-        ? undefined
-        : stream.abortAfter(this.link.settings.headerTimeoutMs, timeoutError);
-    for (;;) {
-      const chunk = stream.readNow() ?? (await stream.read(Infinity));
-      // Without a complete header, `end` throws.
-      if (chunk === undefined) reader.end();
-      const [first, ...events] = chunk === undefined ? [] : reader.push(chunk);
-      if (first?.type !== 'frame') continue;
-      cancelTimer?.();
-      if (events[0]?.type === 'payload') stream.unread(events[0].bytes);
-      return { frame: first.frame, reader, events };
-    }
+    return reader.read();
   }
 
   #negotiate(peerHello: HelloFrame): void {
@@ -325,6 +313,11 @@ export class Session {
     this.#handler.onEnd?.(this, reason);
     this.reports.endAll(reason);
   }
+}
+
+/** The link may have closed with a violation while a stream waited. */
+function checkOpen(stream: Stream): void {
+  if (stream.isClosed) throw toError(stream.failure ?? 'canceled');
 }
 
 const duplicateHelloError = (): WeidaError =>

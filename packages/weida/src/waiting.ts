@@ -3,6 +3,9 @@ import { after, isInstance, systemTimers } from '@aepkit/utils';
 import { noop, WeidaError } from './errors.js';
 import { LinkedList } from './linked-list.js';
 
+/** Awaiting this lets the code that's on the stack finish first. */
+export const NEXT_MICROTASK: Promise<void> = Promise.resolve();
+
 /**
  * Starts a timeout for something that the peer has to send, and returns a function that cancels it.
  * If the application has blocked the event loop, timers fire before sockets are read, so this one
@@ -83,7 +86,10 @@ export class Condition {
 
   /** Call this after the state has changed. */
   notify(): void {
-    if (this.#checks.length > 0) this.#checks = this.#checks.filter((check) => check());
+    const checks = this.#checks;
+    let count = 0;
+    for (const check of checks) if (check()) checks[count++] = check;
+    while (checks.length > count) checks.pop();
   }
 
   /**
@@ -156,6 +162,10 @@ export class Cancellation {
   #error: WeidaError | undefined;
   #listener: ((error: WeidaError) => void) | undefined;
 
+  get isCanceled(): boolean {
+    return this.#error !== undefined;
+  }
+
   cancel(error: WeidaError): void {
     this.#error ??= error;
     this.#listener?.(this.#error);
@@ -184,12 +194,13 @@ export function onAbort(
   signal: AbortSignal | undefined,
   callback: (error: WeidaError) => void,
 ): () => void {
+  if (signal === undefined) return noop;
   // Many calls can share a signal. A derived one avoids Node's warning about too many listeners.
-  const derived = signal === undefined ? undefined : AbortSignal.any([signal]);
-  const listener = (): void => callback(abortError(signal?.reason));
-  if (derived?.aborted === true) listener();
-  else derived?.addEventListener('abort', listener, { once: true });
-  return () => derived?.removeEventListener('abort', listener);
+  const derived = AbortSignal.any([signal]);
+  const listener = (): void => callback(abortError(signal.reason));
+  if (derived.aborted) listener();
+  else derived.addEventListener('abort', listener, { once: true });
+  return () => derived.removeEventListener('abort', listener);
 }
 
 function abortError(cause: unknown): WeidaError {

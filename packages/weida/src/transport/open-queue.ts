@@ -17,11 +17,15 @@ export class OpenQueue {
   readonly #waiters = new LinkedList<Waiter>();
   #error: WeidaError | undefined;
 
+  get isEmpty(): boolean {
+    return this.#waiters.size === 0;
+  }
+
   /** Resolves to the first stream that `tryOpen` returns. */
   async open(tryOpen: () => Stream | undefined, cancellation?: Cancellation): Promise<Stream> {
     if (this.#error !== undefined) throw this.#error;
     if (this.#waiters.size >= MAX_WAITERS) throw new WeidaError('limit-exceeded');
-    const stream = this.#waiters.size === 0 ? tryOpen() : undefined;
+    const stream = this.isEmpty ? tryOpen() : undefined;
     if (stream !== undefined) return stream;
 
     return new Promise((resolve, reject) => {
@@ -46,6 +50,6 @@ export class OpenQueue {
   /** Rejects the waiting callers, and all later ones. */
   fail(error: WeidaError): void {
     this.#error = error;
-    while (this.#waiters.size > 0) this.#waiters.shift()?.reject(error);
+    while (!this.isEmpty) this.#waiters.shift()?.reject(error);
   }
 }

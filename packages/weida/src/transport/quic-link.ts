@@ -84,6 +84,10 @@ export class QuicLink extends Link {
     return this.#openQueues[use.kind].open(() => this.#tryOpen(use), cancellation);
   }
 
+  override openNow(use: StreamUse): Stream | undefined {
+    return this.#openQueues[use.kind].isEmpty ? this.#tryOpen(use) : undefined;
+  }
+
   override tryOpen(payloadBytes: number): Stream | undefined {
     return this.#tryOpen({ kind: 'uni', payloadBytes });
   }

@@ -135,9 +135,12 @@ export class QuicLinkStream extends Stream {
     const unsent = this.#unsent;
     if (unsent === undefined) return false;
     const written = this.#quic.tryWrite(unsent.bytes, unsent.next === 'fin');
-    unsent.bytes = unsent.bytes.subarray(written);
-    this.#reservation?.onWrite(written, unsent.bytes.length > 0);
-    if (unsent.bytes.length > 0) return false;
+    const isBlocked = written < unsent.bytes.length;
+    this.#reservation?.onWrite(written, isBlocked);
+    if (isBlocked) {
+      unsent.bytes = unsent.bytes.subarray(written);
+      return false;
+    }
 
     this.#unsent = undefined;
     if (unsent.next === 'more') return true;
