@@ -26,6 +26,11 @@ const CASES = {
     if ((await server.run('subscribers')) === '0') await client.run(`subscribe ${at}/news #`);
     return countArrivals(client, () => server.run(`publish-bursts @100 ${size(500, 20)} 8 4`));
   },
+  async '100 KB echoed'({ client, at }) {
+    const times = size(500, 2);
+    await client.run(`requests ${at}/echo @100000 ${times} 1`);
+    return times;
+  },
   async 'one MiB of a stream'({ client, at }) {
     const mebibytes = size(100, 1);
     await client.run(`stream ${at}/read ${mebibytes * 16}`);

@@ -70,6 +70,11 @@ export class Message implements AsyncIterable<Uint8Array> {
     return traceContext(this.header);
   }
 
+  /** @internal Lets a handler pass the payload on without a copy. */
+  get neverReusesChunks(): true {
+    return true;
+  }
+
   /**
    * Reads the whole payload.
    *

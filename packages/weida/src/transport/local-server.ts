@@ -220,7 +220,10 @@ export class Acceptor {
 }
 
 /** Passes all bytes after the preamble to a stream. */
-function pipeToStream(stream: SocketStream, { socket, rest }: PendingSocket): void {
+function pipeToStream(stream: SocketStream, pending: PendingSocket): void {
+  const { socket, rest } = pending;
+  // Node.js keeps a closed socket, and all that its listeners reach, until a full collection.
+  pending.rest = EMPTY;
   socket.on('data', (bytes: Buffer) => stream.push(bytes)).resume();
   stream.push(rest);
   if (socket.readableEnded) stream.pushEnd();
