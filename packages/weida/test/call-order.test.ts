@@ -80,9 +80,11 @@ describe.each(TRANSPORTS)('over %s', (transport) => {
     const seen = collect(server.pull('/jobs'));
     await peer.push('/jobs', 'first');
     const controller = new AbortController();
-    const aborted = peer.push('/jobs', 'aborted', { signal: controller.signal });
+    const { signal } = controller;
+    const calls = [peer.push('/jobs', 'x', { signal }), peer.request('/jobs', 'x', { signal })];
     controller.abort();
-    await expect(aborted).rejects.toMatchObject({ code: 'canceled', indeterminate: false });
+    const reason = { code: 'canceled', indeterminate: false };
+    expect(await Promise.allSettled(calls)).toMatchObject([{ reason }, { reason }]);
     await peer.push('/jobs', 'last');
     await until(() => seen.includes('last'));
     expect(seen).toEqual(['first', 'last']);

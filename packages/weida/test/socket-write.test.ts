@@ -87,3 +87,18 @@ it('sends nothing but payload if a call is aborted in the middle of a chunk', as
   expect(transfer.bytes.subarray(-9).toString()).toBe('x'.repeat(9));
   expect(await pushing).toBe('canceled');
 });
+
+it('sends no reset ahead of a write that waits for its socket to connect', async () => {
+  const at = await place();
+  const server = await rawServer(at.path);
+  const peer = at.client({ onError: () => undefined });
+  await peer.push('/jobs', 'first');
+  const controller = new AbortController();
+  const pushing = codeOf(peer.push('/jobs', noise(MIB), { signal: controller.signal }));
+  // Enough to start the write, while `connect` needs a turn of the event loop.
+  for (let n = 0; n < 50; n++) await Promise.resolve();
+  controller.abort();
+  expect(await pushing).toBe('canceled');
+  await settle();
+  expect(server.transfers).toHaveLength(1);
+});
