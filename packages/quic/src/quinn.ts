@@ -254,7 +254,10 @@ export class Quinn {
       wasi_snapshot_preview1: {
         clock_time_get: (clock: number, _precision: bigint, pointer: number) => {
           const ms = clock === WALL_CLOCK ? Date.now() : CLOCK_START_MS + performance.now();
-          this.#view().writeBigUInt64LE(BigInt(Math.round(ms * 1e6)), pointer >>> 0);
+          // Written in two halves, because a `BigInt` is slow, and quinn asks for each datagram.
+          const ns = Math.round(ms * 1e6);
+          this.#view().writeUInt32LE(ns % 2 ** 32, pointer >>> 0);
+          this.#view().writeUInt32LE(Math.floor(ns / 2 ** 32), (pointer >>> 0) + 4);
           return SUCCESS;
         },
         random_get: (pointer: number, length: number) => {

@@ -6,6 +6,7 @@ import { Reporter } from './reporter.js';
 import type { Transfer } from './session.js';
 import { type TraceContext, traceContext } from './trace-context.js';
 import type { PeerIdentity } from './transport/link.js';
+import type { Stream } from './transport/stream.js';
 
 const DEFAULT_MAX_BYTES = 1_048_576;
 
@@ -70,9 +71,9 @@ export class Message implements AsyncIterable<Uint8Array> {
     return traceContext(this.header);
   }
 
-  /** @internal Lets a handler pass the payload on without a copy. */
-  get neverReusesChunks(): true {
-    return true;
+  /** @internal Lets `writeTransfer` see how much has arrived, if this is passed on as a payload. */
+  get incomingStream(): Stream {
+    return this.transfer.stream;
   }
 
   /**

@@ -82,14 +82,15 @@ export class Semaphore {
 /** A condition variable. */
 export class Condition {
   /** One check per waiter, which returns whether to keep waiting. */
-  #checks: (() => boolean)[] = [];
+  readonly #checks = new LinkedList<() => boolean>();
 
   /** Call this after the state has changed. */
   notify(): void {
-    const checks = this.#checks;
-    let count = 0;
-    for (const check of checks) if (check()) checks[count++] = check;
-    while (checks.length > count) checks.pop();
+    for (let node = this.#checks.first; node !== undefined;) {
+      const { item: check, next } = node;
+      if (!check()) this.#checks.delete(node);
+      node = next;
+    }
   }
 
   /**
@@ -99,16 +100,15 @@ export class Condition {
     if (test() || timeoutMs === 0) return Promise.resolve(test());
     return new Promise((resolve) => {
       const cancelTimer = after(systemTimers, timeoutMs ?? Infinity, () => {
-        this.#checks = this.#checks.filter((each) => each !== check);
+        this.#checks.delete(node);
         resolve(false);
       });
-      const check = (): boolean => {
+      const node = this.#checks.push(() => {
         if (!test()) return true;
         cancelTimer();
         resolve(true);
         return false;
-      };
-      this.#checks.push(check);
+      });
     });
   }
 }

@@ -23,6 +23,11 @@ const PREAMBLE_BYTES = 17;
 const noise = (length: number, seed = ''): Buffer =>
   createHash('shake128', { outputLength: length }).update(seed).digest();
 
+/** Gives a call time to start its write, but not its socket to emit `connect`. */
+async function untilWriteStarts(): Promise<void> {
+  for (let n = 0; n < 50; n++) await Promise.resolve();
+}
+
 describe.each([10_000, 65_536, 65_537, 100_000, 300_000, 4 * MIB])('%i bytes', (length) => {
   it.each(['whole', 'streamed'])('come back unchanged from a %s echo', async (kind) => {
     const { server, peer } = await pair(LOCAL);
@@ -95,10 +100,22 @@ it('sends no reset ahead of a write that waits for its socket to connect', async
   await peer.push('/jobs', 'first');
   const controller = new AbortController();
   const pushing = codeOf(peer.push('/jobs', noise(MIB), { signal: controller.signal }));
-  // Enough to start the write, while `connect` needs a turn of the event loop.
-  for (let n = 0; n < 50; n++) await Promise.resolve();
+  await untilWriteStarts();
   controller.abort();
   expect(await pushing).toBe('canceled');
   await settle();
   expect(server.transfers).toHaveLength(1);
+});
+
+it('lets a caller reuse a small buffer while its write waits', async () => {
+  const { server, peer } = await pair();
+  const jobs = server.pull('/jobs');
+  await peer.push('/jobs', 'first');
+  await take(jobs);
+  const payload = noise(50_000);
+  const pushing = peer.push('/jobs', payload);
+  await untilWriteStarts();
+  payload.fill(0);
+  expect(noise(50_000).equals(await (await take(jobs)).bytes())).toBe(true);
+  await pushing;
 });

@@ -7,6 +7,8 @@ import { tryWrite } from './system-calls.js';
 const MAX_QUEUED_BYTES = PIECE_BYTES + 4096;
 
 interface WriteOptions {
+  /** Whether to copy what can't be written at once, so that the caller can reuse its buffers. */
+  readonly copiesRest: boolean;
   /** Whether to half-close the socket after these bytes. */
   readonly halfCloses: boolean;
   /** Only called if `start` has returned false. */
@@ -19,14 +21,16 @@ interface WriteOptions {
  */
 export class SocketWrite {
   readonly #socket: Socket;
-  readonly #unsent: Uint8Array[];
   readonly #options: WriteOptions;
+  #unsent: Uint8Array[];
+  #mustCopy: boolean;
 
   /** Takes ownership of the array. */
   constructor(socket: Socket, parts: Uint8Array[], options: WriteOptions) {
     this.#socket = socket;
     this.#unsent = parts;
     this.#options = options;
+    this.#mustCopy = options.copiesRest;
   }
 
   /** Whether another write would land in the middle of this one. */
@@ -44,6 +48,7 @@ export class SocketWrite {
    */
   start(leavesRoom: boolean): boolean {
     if (leavesRoom || !this.#socket.connecting) return this.#write();
+    this.#copyIfNeeded();
     this.#socket.once('connect', () => this.#continue());
     return false;
   }
@@ -52,12 +57,19 @@ export class SocketWrite {
     const written = tryWrite(this.#socket, this.#unsent);
     if (written !== undefined) this.#take(written);
     const isFlushed = !this.hasUnsent;
-    if (!isFlushed) this.#queue(this.#take(MAX_QUEUED_BYTES));
+    if (!isFlushed) this.#queuePiece();
     if (!this.hasUnsent && this.#options.halfCloses) this.#socket.end();
     return isFlushed;
   }
 
-  #queue(parts: Uint8Array[]): void {
+  #copyIfNeeded(): void {
+    if (this.#mustCopy) this.#unsent = [Buffer.concat(this.#unsent)];
+    this.#mustCopy = false;
+  }
+
+  #queuePiece(): void {
+    this.#copyIfNeeded();
+    const parts = this.#take(MAX_QUEUED_BYTES);
     const socket = this.#socket;
     const last = parts.pop() ?? new Uint8Array();
     socket.cork();
