@@ -89,7 +89,10 @@ async function writeReply(
   const reportFields = replyReport && session.reports.requestWithTimeout(replyReport, stream);
   const head = encodeHead(reportFields ? { ...header, ...reportFields } : header, session.agreed);
   const { replyTimeout } = request;
-  if (replyTimeout === undefined) return await writeTransfer(stream, head, body);
+  if (replyTimeout === undefined) {
+    await writeTransfer(stream, head, body);
+    return;
+  }
 
   replyTimeout.throwIfAborted();
   const { idleTimeoutMs } = stream;
