@@ -49,14 +49,20 @@ interface ReportHost {
   handleReadError(cause: unknown): WeidaError;
 }
 
+interface OpenReport {
+  readonly options: ReportOptions;
+  readonly cursor: Cursor;
+  stream?: Stream;
+}
+
 /** Tracks the progress reports on one connection. */
 export class Reports {
   readonly #host: ReportHost;
-  /** The open reports that this side has requested, by id. */
-  readonly #openReports = new Map<
-    Uint,
-    { readonly options: ReportOptions; readonly cursor: Cursor; stream?: Stream }
-  >();
+  /**
+   * The open reports that this side has requested, by id. One that has ended is taken out of its
+   * box, or the `Map` would keep its message alive, for the reason given at `LinkedList`.
+   */
+  readonly #openReports = new Map<Uint, { report: OpenReport | undefined }>();
   readonly #changed = new Condition();
   #lastId = 0;
 
@@ -78,7 +84,7 @@ export class Reports {
   request(options: ReportOptions): ReportFields {
     const report = [...new Set(options.levels)].sort((a, b) => (a < b ? -1 : 1));
     this.#lastId++;
-    this.#openReports.set(this.#lastId, { options, cursor: new Cursor(report) });
+    this.#openReports.set(this.#lastId, { report: { options, cursor: new Cursor(report) } });
     return { reportId: this.#lastId, report };
   }
 
@@ -108,7 +114,9 @@ export class Reports {
 
   /** Ends a requested report, unless it has already ended. An error also frees its stream. */
   end(reportId: Uint, error?: WeidaError): void {
-    const report = this.#openReports.get(reportId);
+    const box = this.#openReports.get(reportId);
+    const report = box?.report;
+    if (box !== undefined) box.report = undefined;
     this.#openReports.delete(reportId);
     if (error !== undefined) report?.stream?.cancel(error);
     report?.options.onEnd?.(error);
@@ -127,7 +135,7 @@ export class Reports {
     reportId: Uint,
     { reader, events }: { reader: FrameReader; events: readonly FrameEvent[] },
   ): Promise<void> {
-    const report = this.#openReports.get(reportId);
+    const report = this.#openReports.get(reportId)?.report;
     if (report === undefined) {
       // A socket can't carry a stop, so only closing it frees its slot.
       stream.cancel();
@@ -138,7 +146,7 @@ export class Reports {
       for (;;) {
         for (const event of events) {
           if (event.type === 'record' && report.cursor.advance(event.record)) {
-            this.#openReports.get(reportId)?.options.onRecord(event.record);
+            this.#openReports.get(reportId)?.report?.options.onRecord(event.record);
           }
         }
         // No timeout, because processing the message can take arbitrarily long.
