@@ -87,9 +87,12 @@ async function writeReply(
   const { header, body } = toOutgoing(undefined, payload, request.replyHeader);
   const { replyReport } = request;
   const reportFields = replyReport && session.reports.requestWithTimeout(replyReport, stream);
-  const head = encodeHead({ ...header, ...reportFields }, session.agreed);
+  const head = encodeHead(reportFields ? { ...header, ...reportFields } : header, session.agreed);
   const { replyTimeout } = request;
-  if (replyTimeout === undefined) return writeTransfer(stream, head, body);
+  if (replyTimeout === undefined) {
+    await writeTransfer(stream, head, body);
+    return;
+  }
 
   replyTimeout.throwIfAborted();
   const { idleTimeoutMs } = stream;

@@ -1,6 +1,10 @@
 import { after, isInstance, systemTimers } from '@aepkit/utils';
 
-import { WeidaError } from './errors.js';
+import { noop, WeidaError } from './errors.js';
+import { LinkedList } from './linked-list.js';
+
+/** Awaiting this lets the code that's on the stack finish first. */
+export const NEXT_MICROTASK: Promise<void> = Promise.resolve();
 
 /**
  * Starts a timeout for something that the peer has to send, and returns a function that cancels it.
@@ -26,7 +30,7 @@ export function countdown(ms: number): () => number {
 
 /** A counting semaphore that serves waiters in FIFO order. */
 export class Semaphore {
-  readonly #waiters = new Set<() => void>();
+  readonly #waiters = new LinkedList<() => void>();
   #freeSlots: number;
 
   constructor(size: number) {
@@ -42,9 +46,12 @@ export class Semaphore {
    * wait.
    */
   acquire(callback: () => void): () => void {
-    if (this.tryAcquire()) callback();
-    else this.#waiters.add(callback);
-    return () => this.#waiters.delete(callback);
+    if (this.tryAcquire()) {
+      callback();
+      return noop;
+    }
+    const node = this.#waiters.push(callback);
+    return () => this.#waiters.delete(node);
   }
 
   /** Resolves with a slot held, or rejects if the call is canceled first. */
@@ -66,23 +73,24 @@ export class Semaphore {
 
   /** Passes a slot to the first waiting caller, or frees it. */
   release(): void {
-    const [next] = this.#waiters;
+    const next = this.#waiters.shift();
     if (next === undefined) this.#freeSlots++;
-    else {
-      this.#waiters.delete(next);
-      next();
-    }
+    else next();
   }
 }
 
 /** A condition variable. */
 export class Condition {
   /** One check per waiter, which returns whether to keep waiting. */
-  #checks: (() => boolean)[] = [];
+  readonly #checks = new LinkedList<() => boolean>();
 
   /** Call this after the state has changed. */
   notify(): void {
-    if (this.#checks.length > 0) this.#checks = this.#checks.filter((check) => check());
+    for (let node = this.#checks.first; node !== undefined;) {
+      const { item: check, next } = node;
+      if (!check()) this.#checks.delete(node);
+      node = next;
+    }
   }
 
   /**
@@ -92,16 +100,15 @@ export class Condition {
     if (test() || timeoutMs === 0) return Promise.resolve(test());
     return new Promise((resolve) => {
       const cancelTimer = after(systemTimers, timeoutMs ?? Infinity, () => {
-        this.#checks = this.#checks.filter((each) => each !== check);
+        this.#checks.delete(node);
         resolve(false);
       });
-      const check = (): boolean => {
+      const node = this.#checks.push(() => {
         if (!test()) return true;
         cancelTimer();
         resolve(true);
         return false;
-      };
-      this.#checks.push(check);
+      });
     });
   }
 }
@@ -155,6 +162,10 @@ export class Cancellation {
   #error: WeidaError | undefined;
   #listener: ((error: WeidaError) => void) | undefined;
 
+  get isCanceled(): boolean {
+    return this.#error !== undefined;
+  }
+
   cancel(error: WeidaError): void {
     this.#error ??= error;
     this.#listener?.(this.#error);
@@ -183,12 +194,13 @@ export function onAbort(
   signal: AbortSignal | undefined,
   callback: (error: WeidaError) => void,
 ): () => void {
+  if (signal === undefined) return noop;
   // Many calls can share a signal. A derived one avoids Node's warning about too many listeners.
-  const derived = signal === undefined ? undefined : AbortSignal.any([signal]);
-  const listener = (): void => callback(abortError(signal?.reason));
-  if (derived?.aborted === true) listener();
-  else derived?.addEventListener('abort', listener, { once: true });
-  return () => derived?.removeEventListener('abort', listener);
+  const derived = AbortSignal.any([signal]);
+  const listener = (): void => callback(abortError(signal.reason));
+  if (derived.aborted) listener();
+  else derived.addEventListener('abort', listener, { once: true });
+  return () => derived.removeEventListener('abort', listener);
 }
 
 function abortError(cause: unknown): WeidaError {
