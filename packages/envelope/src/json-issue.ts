@@ -32,7 +32,7 @@ export function jsonIssue(value: unknown, check: JsonCheck): EnvelopeIssue | und
 }
 
 /** The fast path, which doesn't track locations. If it fails, `IssueFinder` has the final say. */
-function isValidJson(value: unknown, levelsLeft: number, origin: Origin): boolean {
+export function isValidJson(value: unknown, levelsLeft: number, origin: Origin): boolean {
   const isBuilt = origin === 'built';
   if (typeof value !== 'object' || value === null) return !isBuilt || isJsonScalar(value);
   if (levelsLeft <= 0 || (isBuilt && !isJsonContainer(value))) return false;
