@@ -48,7 +48,22 @@ export function within<T>(
   promise: Promise<T>,
   signal?: AbortSignal,
 ): Promise<T | undefined> {
-  return withDeadline(timers, ms, signal, (deadline) => abortable(promise, deadline));
+  // This can run for every Event, and `withDeadline`'s `AbortController` costs microseconds.
+  return new Promise((resolve, reject) => {
+    const stop = (): void => {
+      cancel();
+      signal?.removeEventListener('abort', giveUp);
+    };
+    const giveUp = (): void => {
+      stop();
+      resolve(undefined);
+    };
+    const cancel = after(timers, ms, giveUp);
+    if (signal?.aborted === true) giveUp();
+    else signal?.addEventListener('abort', giveUp);
+    promise.then(stop, stop);
+    promise.then(resolve, reject);
+  });
 }
 
 /**
@@ -56,12 +71,7 @@ export function within<T>(
  * work isn't cancelled.
  */
 export function abortable<T>(promise: Promise<T>, signal?: AbortSignal): Promise<T | undefined> {
-  return new Promise((resolve, reject) => {
-    const onAbort = (): void => resolve(undefined);
-    if (signal?.aborted === true) onAbort();
-    else signal?.addEventListener('abort', onAbort, { once: true });
-    void promise.then(resolve, reject).finally(() => signal?.removeEventListener('abort', onAbort));
-  });
+  return within(systemTimers, Infinity, promise, signal);
 }
 
 /**

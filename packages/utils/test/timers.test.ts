@@ -70,6 +70,25 @@ describe('deadlines', () => {
     await Promise.all([waiting, abortable(never, caller.signal)]);
   });
 
+  it('within passes on a result or an error, and leaves no timer and no listener', async () => {
+    const { signal } = new AbortController();
+    expect(await within(systemTimers, 100, Promise.resolve(1), signal)).toBe(1);
+    const failing = within(systemTimers, 100, Promise.reject(new Error('no')), signal);
+    await expect(failing).rejects.toThrow('no');
+    const late = within(systemTimers, 1, new Wakeup().wait(), signal);
+    vi.advanceTimersByTime(1);
+    expect(await late).toBeUndefined();
+    expect([vi.getTimerCount(), getEventListeners(signal, 'abort')]).toEqual([0, []]);
+  });
+
+  it('within ignores even a ready result or error once the signal has aborted', async () => {
+    const results = [Promise.resolve(1), Promise.reject(new Error('no'))].map((promise) =>
+      within(systemTimers, 100, promise, AbortSignal.abort()),
+    );
+    expect(await Promise.all(results)).toEqual([undefined, undefined]);
+    expect(vi.getTimerCount()).toBe(0);
+  });
+
   it('withDeadline leaves no timer and no listener', async () => {
     const { signal } = new AbortController();
     expect(await withDeadline(systemTimers, 100, signal, async () => 1)).toBe(1);
