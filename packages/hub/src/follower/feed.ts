@@ -19,11 +19,13 @@ export interface Page {
 /** Returns a commit's Events, except for duplicates. */
 export function toEntries(batch: CommittedBatch): Entry[] {
   const offsets = offsetsOf(batch);
-  return batch.events.flatMap((wire, index): Entry | [] => {
+  const entries: Entry[] = [];
+  batch.events.forEach((wire, index) => {
     const admission = batch.admissions[index];
-    if (admission === 'duplicate') return [];
-    return { wire, offset: isInLog(admission) ? offsets[index] : undefined };
+    if (admission === 'duplicate') return;
+    entries.push({ wire, offset: isInLog(admission) ? offsets[index] : undefined });
   });
+  return entries;
 }
 
 /**

@@ -44,7 +44,7 @@ export class Turn {
   readonly #bookmark: Bookmark;
   readonly #dispatcher: Dispatcher;
   readonly #end = new AbortController();
-  readonly #ended: AbortSignal;
+  readonly #ended = this.#end.signal;
   /** Aborts when the turn has ended or the follower is closing, which cuts retries short. */
   readonly #hurry: AbortSignal;
   readonly #changed = new Wakeup();
@@ -61,7 +61,9 @@ export class Turn {
   constructor(options: TurnOptions, signal: AbortSignal) {
     this.#options = options;
     this.#bookmark = new Bookmark(options.log, options.name);
-    this.#ended = AbortSignal.any([signal, this.#end.signal]);
+    // It's read several times for each Event, and Node is slow to read an `AbortSignal.any`.
+    if (signal.aborted) this.#end.abort();
+    signal.addEventListener('abort', () => this.#end.abort(), { signal: this.#ended });
     this.#hurry = AbortSignal.any([this.#ended, options.closing]);
     this.#hurry.addEventListener('abort', () => this.#changed.wake());
     this.#ended.addEventListener('abort', () => {
