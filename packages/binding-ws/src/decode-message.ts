@@ -97,10 +97,8 @@ function decodeText(text: string, maxEventBytes: number): DecodedMessage {
 }
 
 function readEvent(text: string, maxBytes: number): EventItem | InvalidMessage {
-  // `parseEvent` is faster without options.
-  const options = maxBytes === DEFAULT_MAX_BYTES ? undefined : { maxBytes };
   try {
-    return toEventItem(parseEvent(text, options));
+    return toEventItem(parseEvent(text, { maxBytes }));
   } catch (error) {
     return { type: 'invalid', code: 'invalid-event', ...toProblem(error) };
   }

@@ -9,6 +9,9 @@ export const CAPTURES: readonly Capture[] = Object.freeze([
   'full',
 ] as const);
 
+/** V8 searches a frozen array several times more slowly. */
+const CAPTURE_RANKS = /* @__PURE__ */ CAPTURES.slice();
+
 /** Whether a value is one of the {@link CAPTURES}. */
 export function isCapture(value: unknown): value is Capture {
   return value === 'metadata' || value === 'redacted' || value === 'full' || value === 'none';
@@ -24,7 +27,7 @@ export function captureOf(event: { readonly capture?: Capture | undefined }): Ca
 
 /** Returns the rank of a level, from 0 (`none`) to 3 (`full`). */
 export function captureRank(capture: Capture): number {
-  return CAPTURES.indexOf(capture);
+  return CAPTURE_RANKS.indexOf(capture);
 }
 
 /** Severity of an Event, from `debug` up to `critical` (AEP-0001 §8.1). */

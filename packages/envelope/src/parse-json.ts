@@ -1,4 +1,5 @@
 import {
+  checkLimit,
   countJsonValues,
   type ExactJsonValue,
   formatPath,
@@ -6,7 +7,6 @@ import {
   type JsonValue,
   MAX_JSON_VALUES,
   type Resolved,
-  resolveLimits,
 } from '@aepkit/utils';
 
 import { LONE_SURROGATE, rejectText } from './errors.js';
@@ -46,7 +46,10 @@ const DEFAULTS: Limits = { maxBytes: DEFAULT_MAX_BYTES, maxDepth: DEFAULT_MAX_DE
 
 /** Applies the defaults. Throws a `RangeError` if a limit is invalid. */
 export function resolveParseLimits(options: ParseOptions | undefined): Limits {
-  return options === undefined ? DEFAULTS : resolveLimits(options, DEFAULTS);
+  if (options === undefined) return DEFAULTS;
+  // This runs for every Event that a client reads, and `resolveLimits` is several times slower.
+  const { maxBytes = DEFAULT_MAX_BYTES, maxDepth = DEFAULT_MAX_DEPTH } = options;
+  return { maxBytes: checkLimit('maxBytes', maxBytes), maxDepth: checkLimit('maxDepth', maxDepth) };
 }
 
 interface ParseJsonOptions extends ParseOptions {
