@@ -3,7 +3,8 @@ import type { Sendable } from '@aepkit/envelope';
 
 import type { MemoryOptions } from './resume/memory.js';
 import type { ReconnectOptions } from './resume/reconnector.js';
-import type { SubscribeOptions, Subscription } from './resume/subscription.js';
+import type { SubscribeOptions } from './resume/subscribe-options.js';
+import type { Subscription } from './resume/subscription.js';
 
 export type { Sendable };
 

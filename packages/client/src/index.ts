@@ -10,7 +10,8 @@ export type { Closed, GapReason, Rejected, SubscriptionStatus } from './resume/i
 export type { SavedPosition } from './resume/memory.js';
 export type { PositionStore } from './resume/positions.js';
 export type { ResumeMode } from './resume/resume-plan.js';
-export type { SubscribeOptions, Subscription, SubscriptionStats } from './resume/subscription.js';
+export type { SubscribeOptions } from './resume/subscribe-options.js';
+export type { Subscription, SubscriptionStats } from './resume/subscription.js';
 export type {
   SocketClientOptions,
   SocketClosedReason,

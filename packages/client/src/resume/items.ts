@@ -113,10 +113,12 @@ export function eventItem(wire: WireEvent, verdict: Exclude<Verdict, 'duplicate'
     return Object.assign(wire, { type: 'event' } as const, members);
   }
   const replaces = verdict === 'replaces';
-  const item: ReceivedItem =
+  const { event, json, received } = wire;
+  let item: ReceivedItem =
     position === undefined
-      ? { type: 'event', ...wire, replaces }
-      : { type: 'event', ...wire, replaces, position };
+      ? { type: 'event', event, json, replaces }
+      : { type: 'event', event, json, replaces, position };
+  if (received !== undefined) item = { ...item, received };
   return verdict === 'redelivered' ? { ...item, redelivered: true } : item;
 }
 

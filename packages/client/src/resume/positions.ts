@@ -11,6 +11,7 @@ import { BoundedMap, isObject, resolveLimits } from '@aepkit/utils';
 import { ClientError } from '../errors.js';
 import { advance, type Bookmark, formatBookmark, parseBookmark } from './bookmark.js';
 import { MEMORY_LIMITS, type MemoryOptions, type SavedPosition } from './memory.js';
+import { memoizeSessionKey } from './session-key.js';
 
 /**
  * Persists positions across restarts. Keep only the latest record per `(source, session)`.
@@ -47,6 +48,7 @@ export class ProcessedPositions {
   readonly #positions: BoundedMap<SavedPosition>;
   readonly #changed = new Map<string, SavedPosition>();
   readonly #store: PositionStore | undefined;
+  readonly #keyOf = memoizeSessionKey();
   bookmark: Bookmark = { cursor: '' };
   #isBookmarkSaved = true;
   #saving: Promise<void> | undefined;
@@ -94,13 +96,14 @@ export class ProcessedPositions {
     if (position === undefined) return;
     const { session, epoch, seq } = position;
     const saved = { source: event.source, session, epoch, seq };
-    const key = sessionKey(saved);
+    const key = this.#keyOf(saved.source, session);
     const previous = this.#positions.get(key);
     // An older Event that arrives late does not move a position back (AEP-0003 §7).
     if (previous !== undefined && comparePositions(previous, position) >= 0) return;
-    this.#changed.set(key, saved);
     this.#positions.set(key, saved);
-    if (this.#store !== undefined) this.#saving ??= this.#save(this.#store);
+    if (this.#store === undefined) return;
+    this.#changed.set(key, saved);
+    this.#saving ??= this.#save(this.#store);
   }
 
   /** Saves a cursor in the background. All earlier Events must have been processed. */

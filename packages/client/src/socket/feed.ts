@@ -1,6 +1,6 @@
 import type { WireEvent } from '@aepkit/envelope';
 
-import type { SubscribeOptions } from '../resume/subscription.js';
+import type { SubscribeOptions } from '../resume/subscribe-options.js';
 import type { DuplexConnection } from './duplex-connection.js';
 
 /** A subscription is `live` once it has caught up with the stored Events. */

@@ -4,7 +4,7 @@ import { after, BoundedMap, systemTimers } from '@aepkit/utils';
 
 import { isAnswerable, OpenRequests, REQUEST_TYPES } from '../control/open-requests.js';
 import type { EventOf } from '../event-of.js';
-import type { SubscribeOptions } from '../resume/subscription.js';
+import type { SubscribeOptions } from '../resume/subscribe-options.js';
 import type { DuplexConnection } from './duplex-connection.js';
 import type { Feed, FeedState, Follow } from './feed.js';
 

@@ -2,7 +2,8 @@ import type { WireEvent } from '@aepkit/envelope';
 import { buildWire, tick } from '@aepkit/testkit';
 import { expect, it } from 'vitest';
 
-import { type SubscribeOptions, Subscription } from '../../src/resume/subscription.js';
+import type { SubscribeOptions } from '../../src/resume/subscribe-options.js';
+import { Subscription } from '../../src/resume/subscription.js';
 
 class Scripted extends Subscription {
   /** Plays one connection that is cut, and returns the cursor that it asked for. */
@@ -89,4 +90,16 @@ it.each([
   await tick();
   subscription.play(...messages);
   expect(subscription.play()).toBe(cursor);
+});
+
+it('an error from onStatus ends the loop, even if saving positions has failed too', async () => {
+  const subscription = new Forgetful({
+    positions: { load: () => [], save: () => Promise.reject(new Error('disk full')) },
+    onStatus({ type }) {
+      if (type === 'gap') throw new Error('a gap');
+    },
+  });
+  await tick();
+  subscription.play(first!, '');
+  await expect(Array.fromAsync(subscription)).rejects.toThrow('a gap');
 });
