@@ -48,10 +48,11 @@ const PAYLOAD_LIMITS = { maxDepth: DEFAULT_MAX_DEPTH - 1, maxLength: 16_777_216 
  * digest, which shows when an agent repeats itself. For long ones, that would mean copying, hashing
  * and searching all of their text for secrets.
  */
-const UNSENT_MEMBERS: ReadonlyMap<string, OptionalMember> = new Map([
-  ['tool.requested', { name: 'args', maxLength: 1024 }],
-  ['tool.completed', { name: 'result', maxLength: 0 }],
-]);
+const UNSENT_MEMBERS: ReadonlyMap<string, OptionalMember & { readonly digestName: string }> =
+  new Map([
+    ['tool.requested', { name: 'args', digestName: 'args_digest', maxLength: 1024 }],
+    ['tool.completed', { name: 'result', digestName: 'result_digest', maxLength: 0 }],
+  ]);
 
 /** Arguments of `emit` for any type. */
 export type AnyEmission = {
@@ -81,6 +82,8 @@ const OPTIONS: OptionNames<AnyEmission> = {
 export type Draft = Omit<AnyEmission, 'time' | 'data' | 'members'> & {
   type: string;
   time: string;
+  /** The emitter's ceiling for this type. */
+  ceiling: Capture;
   data: JsonObject | undefined;
   /** The size of `data`, as `snapshot` counts it. */
   dataLength: number;
@@ -119,7 +122,8 @@ export function createDraft(
     });
   }
   checkIdentifiers(type, input);
-  const level = lowerLevel(input.capture ?? 'full', ceilingOf(ceilings, type));
+  const ceiling = ceilingOf(ceilings, type);
+  const level = lowerLevel(input.capture ?? 'full', ceiling);
   const { data, dataLength, problems } = copyNeededPayload(type, input, level);
   const truncation = problems.find(({ code }) => code === 'too-large');
   if (truncation !== undefined && !canTruncate(type)) throw truncation;
@@ -137,6 +141,7 @@ export function createDraft(
     traceparent: input.traceparent,
     severity: input.severity ?? defaultSeverity,
     capture: input.capture,
+    ceiling,
     extensions: copyExtensions(input.extensions),
     data: type === 'tool.requested' ? withObjectArguments(data) : data,
     dataLength,
@@ -233,7 +238,7 @@ function copyNeededPayload(type: string, input: AnyEmission, level: Capture): Pa
   const unsent = level === 'none' || level === 'metadata' ? UNSENT_MEMBERS.get(type) : undefined;
   const payload = copyPayload(input, unsent);
   // The caller's own digest may only stay once its content has been searched for secrets.
-  const hasDigest = unsent !== undefined && payload.data?.[`${unsent.name}_digest`] !== undefined;
+  const hasDigest = unsent !== undefined && payload.data?.[unsent.digestName] !== undefined;
   return hasDigest ? copyPayload(input) : payload;
 }
 
@@ -255,7 +260,7 @@ function copyPayload(input: AnyEmission, optional?: OptionalMember): Payload {
   let dataLength = 0;
   const copy = (name: 'data' | 'members'): JsonObject | undefined => {
     if (input[name] === undefined) return undefined;
-    const result = snapshot(input[name], name, PAYLOAD_LIMITS, optional);
+    const result = snapshot(input, name, PAYLOAD_LIMITS, optional);
     dataLength += result.length;
     problems.push(...result.problems);
     return result.value;

@@ -28,7 +28,7 @@ const MODEL_LIMITS = { maxDepth: 16, maxLength: 65_536 };
  * ```
  */
 export function emitFromModel(session: Session, input: unknown): string {
-  const { value, problems } = snapshot(input, 'input', MODEL_LIMITS);
+  const { value, problems } = snapshot({ input }, 'input', MODEL_LIMITS);
   if (problems[0] !== undefined) throw problems[0];
   const { type, ...emission } = value;
   if (Object.keys(emission).some((name) => !MODEL_MEMBERS.includes(name))) {
