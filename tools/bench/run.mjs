@@ -22,6 +22,7 @@ import { hasJq, hasOtelcol } from './lib/collectors.mjs';
 import { pickJobs } from './lib/jobs.mjs';
 import { hasNchan } from './lib/relays.mjs';
 import { combineRuns, listBenchmarks, readComparisons, renderPage } from './lib/report.mjs';
+import PEERS from './peers/package.json' with { type: 'json' };
 
 const ROOT = resolve(import.meta.dirname, '../..');
 const PAGE = join(ROOT, 'docs/reference/performance.md');
@@ -182,8 +183,8 @@ function listMissingPeers(benchmarks) {
   const steps = [
     [
       'npm --prefix tools/bench/peers install',
-      has('tools/bench/peers/node_modules/pg-boss'),
-      /durable|relays|import|emitter|weida-codec/,
+      Object.keys(PEERS.dependencies).every((name) => has(`tools/bench/peers/node_modules/${name}`)),
+      /durable|relays|import|emitter|weida-codec|attr-match|sse|http-client/,
     ],
     [
       'npm --prefix packages/weida/bench/peers install',

@@ -19,7 +19,6 @@ const TYPE =
   /^(?:(?:agent|session|run|progress|tool|delegation|attention|resource|error|state|assessment|message|control)(?:\.[a-z0-9_]+)+|x\.[a-z0-9_-]+(?:\.[a-z0-9_]+){2,})$/;
 const DATE_TIME = /^\d{4}-\d{2}-\d{2}[Tt]\d{2}:\d{2}:\d{2}(?:\.\d+)?(?:[Zz]|[+-]\d{2}:\d{2})$/;
 const URI = /^[A-Za-z][A-Za-z0-9+.-]*:[^\s]*$/;
-const TYPEBOX = 'TypeBox, compiled';
 const SEVERITIES = ['debug', 'info', 'notice', 'warning', 'error', 'critical'];
 const CAPTURES = ['none', 'metadata', 'redacted', 'full'];
 
@@ -123,9 +122,9 @@ async function measure(inputs, checks) {
 
 const { whole, ...peers } = await measure(values, {
   whole: (value) => validateEvent(value) === undefined,
-  'Ajv, standalone': (value) => ajv(value),
-  [TYPEBOX]: (value) => typebox.Check(value),
-  'Zod, compiled': (value) => z.validate(zodEvent, value),
+  Ajv: (value) => ajv(value),
+  TypeBox: (value) => typebox.Check(value),
+  Zod: (value) => z.validate(zodEvent, value),
 });
 compare('Validate an Event', { unit: 'ns', ours: whole, peers });
 
@@ -134,8 +133,8 @@ const spaced = texts.map((json) => json.replaceAll('":', '": ').replaceAll(',"',
 for (const [format, inputs] of Object.entries({ compact: texts, 'with spaces': spaced })) {
   const { ours, ...parsers } = await measure(inputs, {
     ours: (json) => parseEvent(json),
-    'JSON.parse and TypeBox': (json) => typebox.Check(JSON.parse(json)),
-    'JSON.parse and Ajv': (json) => ajv(JSON.parse(json)),
+    TypeBox: (json) => typebox.Check(JSON.parse(json)),
+    Ajv: (json) => ajv(JSON.parse(json)),
   });
   compare(`Parse and validate, ${format}`, { unit: 'ns', ours, peers: parsers });
 }

@@ -1,11 +1,15 @@
-// Measures how long an index takes to match an Event against many filters.
-import { openBench, size } from '@aepkit/bench-kit';
+// Compares matching an Event with sift, if it's installed in tools/bench/peers. sift has no index,
+// so it tests each filter.
+import { findPeer, inTurns, openBench, size } from '@aepkit/bench-kit';
 
 import { compileFilter, FilterIndex } from '../dist/index.js';
 
-const { say, row, done } = openBench('attr-match');
+const { compare, done } = openBench('attr-match');
+const sift = findPeer('sift')?.default;
 
+const ROUNDS = size(9, 1);
 const AGENTS = 20;
+const RANKED_SEVERITIES = ['debug', 'info', 'notice', 'warning', 'error', 'critical'];
 const SEVERITIES = ['debug', 'info', 'info', 'info', 'notice', 'warning', 'error'];
 const CATEGORIES = ['run', 'tool', 'session', 'progress', 'attention', 'error'];
 const TYPES = CATEGORIES.flatMap((category) =>
@@ -76,54 +80,66 @@ function mixedFilter(i, sessions) {
   }
 }
 
-/** Nanoseconds per call, best of `rounds`, because the machine may be busy. */
-function measure(events, run, rounds = 9) {
-  let best = Infinity;
-  let found = 0;
-  for (let round = 0; round < rounds; round += 1) {
-    found = 0;
-    const start = process.hrtime.bigint();
-    for (const event of events) found += run(event);
-    best = Math.min(best, Number(process.hrtime.bigint() - start) / events.length);
+/** Returns the same filter as a MongoDB query. */
+function toQuery({ type, severity, ...others }) {
+  const query = Object.fromEntries(
+    Object.entries(others).map(([name, value]) => [
+      name,
+      Array.isArray(value) ? { $in: value } : value,
+    ]),
+  );
+  if (type !== undefined) {
+    const patterns = type.map((each) => each.replace('.', '\\.').replace('*', '.+'));
+    query.type = new RegExp(`^(?:${patterns.join('|')})$`);
   }
-  return { ns: best, found };
+  if (severity !== undefined) {
+    query.severity = { $in: RANKED_SEVERITIES.slice(RANKED_SEVERITIES.indexOf(severity.gte)) };
+  }
+  return query;
 }
 
-function setUp(filters) {
+// Each side returns a function that counts an Event's matches.
+
+function aepkit(filters) {
   const compiled = filters.map((filter) => compileFilter(filter));
+  if (compiled.length === 1) return (event) => (compiled[0].matches(event) ? 1 : 0);
   const index = new FilterIndex();
-  const start = process.hrtime.bigint();
-  for (const [i, filter] of compiled.entries()) index.add(filter, i);
-  const built = Number(process.hrtime.bigint() - start) / 1e6;
-  const scan = (event) => {
+  for (const [at, filter] of compiled.entries()) index.add(filter, at);
+  return (event) => index.match(event).length;
+}
+
+function withSift(filters) {
+  const tests = filters.map((filter) => sift(toQuery(filter)));
+  return (event) => {
     let found = 0;
-    for (const filter of compiled) if (filter.matches(event)) found += 1;
+    for (const test of tests) if (test(event)) found += 1;
     return found;
   };
-  return { index, scan, built, byIndex: (event) => index.match(event).length };
 }
 
-const rate = (ns) => `${(1e6 / ns).toFixed(ns < 1e4 ? 0 : 1)} k/s`;
-const sessions = 2000;
-const events = Array.from({ length: size(20_000, 200) }, (_, i) => makeEvent(i, sessions));
+const SESSIONS = 2000;
+const events = Array.from({ length: size(20_000, 200) }, (_, i) => makeEvent(i, SESSIONS));
+const createFilters = (length) => Array.from({ length }, (_, i) => mixedFilter(i, SESSIONS));
 
-say('mixed filters: index against a scan of closures');
-for (const count of size([100, 1000, 10_000], [100])) {
-  const { scan, byIndex, built } = setUp(
-    Array.from({ length: count }, (_, i) => mixedFilter(i, sessions)),
-  );
-  const few = events.slice(0, Math.max(200, 2e6 / count));
-  const scanned = measure(few, scan, 3);
-  const check = measure(few, byIndex, 1);
-  if (check.found !== scanned.found) {
-    throw new Error(`index found ${check.found}, scan ${scanned.found}`);
-  }
-  const indexed = measure(events, byIndex);
-  say(
-    `  ${String(count).padStart(6)}: ${(indexed.found / events.length).toFixed(2)} matches per event, scan ${rate(scanned.ns)}, ` +
-      `index ${rate(indexed.ns)}, built in ${built.toFixed(1)} ms`,
-  );
-  row(`match an Event against ${count.toLocaleString('en')} filters`, indexed.ns, { unit: 'ns' });
+for (const [name, filters] of Object.entries({
+  'one filter': [{ type: ['tool.*', 'run.kind1'], severity: { gte: 'notice' } }],
+  '1,000 filters': createFilters(size(1000, 10)),
+  '10,000 filters': createFilters(size(10_000, 20)),
+})) {
+  // sift would take minutes for all of the Events.
+  const few = events.slice(0, Math.ceil(200_000 / filters.length));
+  const count = (match, inputs) => inputs.reduce((found, event) => found + match(event), 0);
+  const match = aepkit(filters);
+  const peer = sift && withSift(filters);
+  if (peer && count(peer, few) !== count(match, few)) throw new Error(`${name}: sift differs`);
+
+  const sides = [() => count(match, events), ...(peer ? [() => count(peer, few)] : [])];
+  await inTurns(size(3, 0), 1, sides);
+  const [ours, theirs] = await inTurns(ROUNDS, 1, sides);
+  compare(`Match an Event against ${name}`, {
+    unit: 'ns',
+    ours: ours.cpu / events.length,
+    peers: peer ? { sift: theirs.cpu / few.length } : {},
+  });
 }
-
 done();

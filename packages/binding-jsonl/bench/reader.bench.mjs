@@ -1,5 +1,6 @@
 // Compares the JSONL reader with split2, which parses each line but validates nothing.
 import { once } from 'node:events';
+import { readFileSync } from 'node:fs';
 import { Readable } from 'node:stream';
 
 import { inTurns, openBench, size } from '@aepkit/bench-kit';
@@ -9,12 +10,13 @@ import { JsonlReader, readJsonl } from '../dist/reader.js';
 
 const { say, compare, done } = openBench('jsonl-reader');
 
-const COUNT = size(20_000, 200);
 const ROUNDS = size(11, 1);
 const CHUNK = 65_536;
+/** The text is source code, as if a tool had read a file. */
+const SOURCE = readFileSync(new URL('../src/jsonl-reader.ts', import.meta.url), 'latin1');
 
-function chunks(wide) {
-  const lines = Array.from({ length: COUNT }, (_, seq) => {
+function chunks(note, count) {
+  const lines = Array.from({ length: count }, (_, seq) => {
     const event = {
       aep: '0.1',
       id: `01J9ZK3V5M${String(seq).padStart(16, '0')}`,
@@ -29,9 +31,9 @@ function chunks(wide) {
       seq,
       severity: 'info',
       capture: 'metadata',
-      data: { tool: { name: 'Bash' }, note: wide },
+      data: { tool: { name: 'Bash' }, note },
     };
-    event.data.note += 'x'.repeat(650 - Buffer.byteLength(JSON.stringify(event)));
+    event.data.note += 'x'.repeat(Math.max(0, 650 - Buffer.byteLength(JSON.stringify(event))));
     return `${JSON.stringify(event)}\n`;
   });
   const bytes = Buffer.from(lines.join(''));
@@ -68,16 +70,17 @@ const ways = {
   },
 };
 
-for (const [name, wide] of [
-  ['ASCII', ''],
-  ['non-ASCII', '…'],
+for (const [name, note, count] of [
+  ['ASCII', '', size(20_000, 200)],
+  ['non-ASCII', '…', size(20_000, 200)],
+  ['with text', `✓ ${SOURCE.slice(0, 3500)}`, size(3000, 20)],
 ]) {
-  const input = chunks(wide);
+  const input = chunks(note, count);
   const sides = Object.entries(ways).map(([way, run]) => async () => {
     const events = await run(input);
-    if (events !== COUNT) throw new Error(`${way}: ${events}`);
+    if (events !== count) throw new Error(`${way}: ${events}`);
   });
-  const times = await inTurns(ROUNDS, COUNT, sides);
+  const times = await inTurns(ROUNDS, count, sides);
   const [split, push, ours] = times.map(({ cpu }) => cpu);
   say(`JsonlReader.push, ${name}: ${Math.round(push)} ns`);
   compare(`Read a JSON line, ${name}`, {

@@ -31,7 +31,7 @@ const JOBS = {
     {
       title: 'Parse and validate',
       task: 'Parse and validate, compact',
-      peers: ['JSON.parse and Ajv', 'JSON.parse and TypeBox'],
+      peers: ['Ajv', 'TypeBox'],
     },
     {
       title: "Report a tool's output in full",
