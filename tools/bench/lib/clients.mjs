@@ -1,5 +1,6 @@
 // Compares clients of one relay. They take turns in this process, so the relay's time isn't counted.
 import { inTurns, size } from '@aepkit/bench-kit';
+import { createId } from '@aepkit/envelope';
 
 import { createOutputs, eventText } from './events.mjs';
 import { startProgram } from './program.mjs';
@@ -33,6 +34,7 @@ export function createTraffic({ hasText }) {
   );
   const lines = Array.from({ length: size(hasText ? 2000 : 10_000, 16) }, (_, index) =>
     eventText(Math.floor(index / SESSIONS), {
+      id: createId(),
       session: session[index % SESSIONS],
       result: output?.(),
     }),
@@ -81,7 +83,8 @@ export async function compareSenders({ compare }, senders) {
     ['Send batches of 100', BATCH_EVENTS, size(20, 1)],
   ]) {
     const toRound = (send) => async () => {
-      for (let sent = 0; sent < requests; sent += 1) await send(Array.from({ length }, createEvent));
+      for (let sent = 0; sent < requests; sent += 1)
+        {await send(Array.from({ length }, createEvent));}
     };
     const { ours, ...peers } = await measure(length * requests, mapValues(senders, toRound));
     compare(task, { unit: 'µs of CPU', ours, peers });

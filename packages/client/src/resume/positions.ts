@@ -6,12 +6,12 @@ import {
   type WireEvent,
 } from '@aepkit/envelope';
 import { attributesOf } from '@aepkit/envelope/internal';
-import { BoundedMap, isObject, resolveLimits } from '@aepkit/utils';
+import { isObject, resolveLimits } from '@aepkit/utils';
 
 import { ClientError } from '../errors.js';
 import { advance, type Bookmark, formatBookmark, parseBookmark } from './bookmark.js';
 import { MEMORY_LIMITS, type MemoryOptions, type SavedPosition } from './memory.js';
-import { memoizeSessionKey } from './session-key.js';
+import { PairMap } from './pair-map.js';
 
 /**
  * Persists positions across restarts. Keep only the latest record per `(source, session)`.
@@ -45,10 +45,9 @@ export interface PositionStore {
  * recently updated session is evicted.
  */
 export class ProcessedPositions {
-  readonly #positions: BoundedMap<SavedPosition>;
+  readonly #positions: PairMap<SavedPosition>;
   readonly #changed = new Map<string, SavedPosition>();
   readonly #store: PositionStore | undefined;
-  readonly #keyOf = memoizeSessionKey();
   bookmark: Bookmark = { cursor: '' };
   #isBookmarkSaved = true;
   #saving: Promise<void> | undefined;
@@ -57,8 +56,8 @@ export class ProcessedPositions {
 
   constructor(options: MemoryOptions & { readonly positions?: PositionStore | undefined }) {
     const { maxSessions } = resolveLimits(options, MEMORY_LIMITS);
-    this.#positions = new BoundedMap(maxSessions, {
-      onEvict: (_, key) => this.#changed.delete(key),
+    this.#positions = new PairMap(maxSessions, {
+      onEvict: (position) => this.#changed.delete(sessionKey(position)),
     });
     const store: Partial<PositionStore> | undefined = options.positions;
     if (store !== undefined && !(store.load && store.save)) {
@@ -75,7 +74,7 @@ export class ProcessedPositions {
       if (!Array.isArray(saved) || !saved.every(isSavedPosition)) {
         throw new TypeError('load must return a list of saved positions');
       }
-      for (const position of saved) this.#positions.set(sessionKey(position), position);
+      for (const position of saved) this.#positions.set(position.session, position);
       this.bookmark = parseBookmark((await this.#store?.loadCursor?.()) ?? '');
       return saved;
     } catch (cause) {
@@ -96,13 +95,12 @@ export class ProcessedPositions {
     if (position === undefined) return;
     const { session, epoch, seq } = position;
     const saved = { source: event.source, session, epoch, seq };
-    const key = this.#keyOf(saved.source, session);
-    const previous = this.#positions.get(key);
+    const previous = this.#positions.get(saved.source, session);
     // An older Event that arrives late does not move a position back (AEP-0003 §7).
     if (previous !== undefined && comparePositions(previous, position) >= 0) return;
-    this.#positions.set(key, saved);
+    this.#positions.set(session, saved);
     if (this.#store === undefined) return;
-    this.#changed.set(key, saved);
+    this.#changed.set(sessionKey(saved), saved);
     this.#saving ??= this.#save(this.#store);
   }
 
