@@ -183,7 +183,9 @@ function listMissingPeers(benchmarks) {
   const steps = [
     [
       'npm --prefix tools/bench/peers install',
-      Object.keys(PEERS.dependencies).every((name) => has(`tools/bench/peers/node_modules/${name}`)),
+      Object.keys(PEERS.dependencies).every((name) =>
+        has(`tools/bench/peers/node_modules/${name}`),
+      ),
       /durable|relays|import|emitter|weida-codec|attr-match|sse|http-client/,
     ],
     [

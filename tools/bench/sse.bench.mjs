@@ -1,5 +1,5 @@
-// Compares our SSE parser with eventsource-parser, and readStream with eventsource. The parsers turn
-// bytes into each message's data. The clients also parse that, and only ours validates it.
+// Compares our SSE parser with eventsource-parser, and readStream with eventsource. The parsers
+// turn bytes into each message's data. The clients also parse that, and only ours validates it.
 import { StringDecoder } from 'node:string_decoder';
 
 import { findPeer, openBench } from '@aepkit/bench-kit';

@@ -1,4 +1,4 @@
-// Compares openSocket and client.subscribe with bare ws, which only parses or serializes each Event.
+// Compares openSocket and client.subscribe with bare ws, which only parses or serializes Events.
 import { once } from 'node:events';
 
 import { openBench } from '@aepkit/bench-kit';

@@ -52,6 +52,8 @@ function areValidMembers(object: object, levelsLeft: number, origin: Origin): bo
   for (const name in object) {
     if (!Object.prototype.hasOwnProperty.call(object, name)) continue;
     const item = (object as Readonly<Record<string, unknown>>)[name];
+    // Most members are strings, and a recursive call isn't inlined.
+    if (typeof item === 'string') continue;
     if (item !== undefined && !isValidJson(item, levelsLeft, origin)) return false;
   }
   return true;

@@ -321,6 +321,15 @@ describe('validateEvent', () => {
     expect(validateEvent({ ...full, data: nest(3000) }, { maxDepth: Infinity })).toBeUndefined();
   });
 
+  it('validateEvent reports a lone surrogate in any attribute, or in an undefined name', () => {
+    for (const name of [...CONTEXT, 'acmeregion']) {
+      expect(brief(validateEvent({ ...full, [name]: 'aep:\ud83d' }))).toBe(
+        `lone-surrogate $.${name}`,
+      );
+    }
+    expect(validateEvent({ ...full, '\ud83d': undefined })?.code).toBe('lone-surrogate');
+  });
+
   it('validateEvent rejects a value that contains itself', () => {
     const data: Record<string, unknown> = {};
     data.self = { again: [data] };

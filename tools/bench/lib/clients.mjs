@@ -1,4 +1,4 @@
-// Compares clients of one relay. They take turns in this process, so the relay's time isn't counted.
+// Compares clients of one relay. They take turns in this process, so its time isn't counted.
 import { inTurns, size } from '@aepkit/bench-kit';
 import { createId } from '@aepkit/envelope';
 
