@@ -83,8 +83,9 @@ export async function compareSenders({ compare }, senders) {
     ['Send batches of 100', BATCH_EVENTS, size(20, 1)],
   ]) {
     const toRound = (send) => async () => {
-      for (let sent = 0; sent < requests; sent += 1)
-        {await send(Array.from({ length }, createEvent));}
+      for (let sent = 0; sent < requests; sent += 1) {
+        await send(Array.from({ length }, createEvent));
+      }
     };
     const { ours, ...peers } = await measure(length * requests, mapValues(senders, toRound));
     compare(task, { unit: 'µs of CPU', ours, peers });
