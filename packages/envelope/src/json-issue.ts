@@ -32,7 +32,7 @@ export function jsonIssue(value: unknown, check: JsonCheck): EnvelopeIssue | und
 }
 
 /** The fast path, which doesn't track locations. If it fails, `IssueFinder` has the final say. */
-function isValidJson(value: unknown, levelsLeft: number, origin: Origin): boolean {
+export function isValidJson(value: unknown, levelsLeft: number, origin: Origin): boolean {
   const isBuilt = origin === 'built';
   if (typeof value !== 'object' || value === null) return !isBuilt || isJsonScalar(value);
   if (levelsLeft <= 0 || (isBuilt && !isJsonContainer(value))) return false;
@@ -52,6 +52,8 @@ function areValidMembers(object: object, levelsLeft: number, origin: Origin): bo
   for (const name in object) {
     if (!Object.prototype.hasOwnProperty.call(object, name)) continue;
     const item = (object as Readonly<Record<string, unknown>>)[name];
+    // Most members are strings, and a recursive call isn't inlined.
+    if (typeof item === 'string') continue;
     if (item !== undefined && !isValidJson(item, levelsLeft, origin)) return false;
   }
   return true;
