@@ -135,7 +135,9 @@ export default {
       entry: ['interop/{build-rust,node-peer}.mjs'],
       ignoreDependencies: ['koffi', '@nats-io/transport-node', 'zeromq'],
     }),
-    'tools/bench': workspace({ entry: ['*.mjs', 'lib/{bare,boss,chat,peer}-server.mjs'] }),
+    'tools/bench': workspace({
+      entry: ['*.mjs', 'lib/{bare,boss,chat,peer}-server.mjs', 'lib/import-floor.mjs'],
+    }),
     'tools/e2e': {
       entry: [
         '{run,cost,two-tabs}.mjs',
