@@ -47,6 +47,7 @@ export class HookLevels {
 
   /** Lowers a transcript's Event. Those from a time without hooks stay as they are. */
   limit(event: AepEvent): AepEvent {
+    if (this.#start === undefined && this.#turns.size === 0) return event;
     const level = this.#findLevel(event) ?? 'full';
     return captureRank(captureOf(event)) > captureRank(level) ? gate(event, level).event : event;
   }

@@ -1,7 +1,7 @@
 // Compares transcript Events with the history. For turn ends, see docs/contributing/turns.md.
 import { deriveIdempotencyKey, isIdempotencyKey, isTurnDetail } from '@aepkit/adapters/kit';
 import { type AepEvent, timeMs } from '@aepkit/envelope';
-import type { History, StoredEvent } from '@aepkit/history';
+import type { History } from '@aepkit/history';
 import { plainType, type VendorName, vendorName, vendorType } from '@aepkit/model/activity';
 import { defined, ownString } from '@aepkit/utils';
 
@@ -22,7 +22,7 @@ const CORRECTIONS = new Map<string, VendorName>([
   ['run.failed', 'run.error'],
 ]);
 
-type SessionHistory = Pick<History, 'events' | 'storedIds' | 'deletedPosition'>;
+type SessionHistory = Pick<History, 'event' | 'events' | 'storedIds' | 'deletedPosition'>;
 
 const TYPES = [
   'session.started',
@@ -57,6 +57,7 @@ export class StoredSession {
   readonly #history: SessionHistory;
   readonly #agent: string;
   readonly #session: string;
+  readonly #types: readonly string[];
   /**
    * The ids of Events that hooks reported, by {@link toMatchKey}. In addition, `run {name}` is set
    * if they reported anything in that run, and `calls {name}` if that included a call with an id.
@@ -87,13 +88,15 @@ export class StoredSession {
   hasOpenTurn = false;
   /** A deleted session must not be imported again. Undefined before the first `refresh`. */
   isDeleted: boolean | undefined;
-  #last: StoredEvent | undefined;
+  /** The offset of the last Event that was taken into account. */
+  #last: number | undefined;
   #openRun: string | undefined;
 
   constructor(history: SessionHistory, agent: string, session: string) {
     this.#history = history;
     this.#agent = agent;
     this.#session = session;
+    this.#types = [...TYPES, ...VENDOR_TYPES.map((type) => vendorType(agent, type))];
   }
 
   /** Whether hooks had reported anything for the session as of the last `refresh`. */
@@ -105,15 +108,26 @@ export class StoredSession {
   async refresh(): Promise<void> {
     this.isDeleted ??= (await this.#history.deletedPosition(this.#session)) !== undefined;
     if (this.isDeleted) return;
-    const types = [...TYPES, ...VENDOR_TYPES.map((type) => vendorType(this.#agent, type))];
-    const query = { session: this.#session, types, after: this.#last?.offset };
-    for await (const stored of this.#history.events(query)) {
-      if (stored.event.agent !== this.#agent) continue;
-      this.#last = stored;
-      this.#recordStart(stored.event);
-      if (isImported(stored.event)) this.#addImported(stored.event);
-      else this.#addReported(stored.event);
+    const query = { session: this.#session, types: this.#types, after: this.#last };
+    for await (const { event, offset } of this.#history.events(query)) {
+      if (event.agent !== this.#agent) continue;
+      this.#last = offset;
+      this.#add(event);
     }
+  }
+
+  /**
+   * Spares `refresh` from reading back what the import has just stored.
+   *
+   * @param added the Events that directly follow the last `refresh`, in order
+   */
+  async addStored(added: readonly AepEvent[]): Promise<void> {
+    const events = added.filter(({ type }) => this.#types.includes(type));
+    const last = events.at(-1);
+    const stored = last && (await this.#history.event(last.source, last.id));
+    if (stored === undefined) return;
+    this.#last = stored.offset;
+    for (const event of events) this.#add(event);
   }
 
   /**
@@ -154,7 +168,8 @@ export class StoredSession {
     this.#numberedCalls.match(placed);
     for (const event of placed) {
       const cause = this.#equivalents.get(event.cause ?? '');
-      const linked = { ...this.#numberedCalls.withStoredId(event), ...defined({ cause }) };
+      const renamed = this.#numberedCalls.withStoredId(event);
+      const linked = cause === undefined ? renamed : { ...renamed, cause };
       if (this.#mergeReportedTurns(linked) || this.#shouldSkip(linked)) continue;
       const added = this.#toAddition(linked);
       if (added !== undefined) newEvents.set(added.id, added);
@@ -195,9 +210,9 @@ export class StoredSession {
    */
   #assignTurnByTime(event: AepEvent): AepEvent {
     this.#recordStart(event);
-    const { run: _run, ...rest } = event;
     if (!this.#needsTurn(event)) return event;
 
+    const { run: _run, ...rest } = event;
     const time = timeMs(event.time);
     const starts = [...this.#starts].sort(([, a], [, b]) => a - b);
     const start = starts.findLast(([, startedAt]) => startedAt <= time) ?? starts[0];
@@ -212,6 +227,12 @@ export class StoredSession {
 
   #recordStart({ type, run, time }: AepEvent): void {
     if (type === 'run.started' && run !== undefined) this.#starts.set(run, timeMs(time));
+  }
+
+  #add(event: AepEvent): void {
+    this.#recordStart(event);
+    if (isImported(event)) this.#addImported(event);
+    else this.#addReported(event);
   }
 
   #addImported(event: AepEvent): void {
@@ -268,7 +289,8 @@ export class StoredSession {
     if (event.type === 'run.started' && run !== undefined && !this.#reported.has(`run ${run}`)) {
       this.#matchRunByTime(run, timeMs(event.time));
     }
-    return { ...event, ...defined({ run: this.#runs.get(run ?? '') }) };
+    const storedRun = this.#runs.get(run ?? '');
+    return storedRun === undefined ? event : { ...event, run: storedRun };
   }
 
   #matchRunByTime(run: string, time: number): void {
