@@ -38,6 +38,8 @@ const STEP_MS = 5;
 const URGENT_STEP_MS = 10;
 /** The pause before each background step. */
 const PAUSE_MS = 10;
+/** After an idle time, let commits gather, since each step adds a segment to the search index. */
+const GATHER_MS = 100;
 /** If this many Events arrive during a pause, back off so that commits get 90% of the time. */
 const FLOOD_EVENTS = 20;
 const FLOOD_PAUSE_MS = 9 * STEP_MS;
@@ -138,7 +140,9 @@ function openTasks(): WriterTasks {
       const step = deriveQueue(() => deriveStep({ part: 'search', upTo: writer.offset }, STEP_MS));
       // After an error, `hasMore` is undefined, and the next commit triggers a retry.
       const hasMore = await step.then((isDone) => !isDone, sendFailure);
-      if (hasMore !== true) await committed.wait();
+      if (hasMore === true) continue;
+      await committed.wait();
+      await sleep(GATHER_MS);
     }
   }
 

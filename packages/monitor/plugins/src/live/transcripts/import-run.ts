@@ -27,6 +27,11 @@ import { countFileEnd, countLeftOut, RateMeter } from './progress.js';
 
 /** Bounds the work that has to be repeated after a crash. */
 const SAVE_INTERVAL_MS = 3000;
+/**
+ * The search index may fall this many Events behind, which bounds how long a search waits for it.
+ * Each update of the index has a fixed cost, which would dominate for small files.
+ */
+const MAX_UNINDEXED_EVENTS = 500;
 
 /** Capture levels and redaction options, in a form that can be passed to a thread. */
 interface CapturePlan {
@@ -68,6 +73,7 @@ export class ImportRun {
   #scannedAt = 0;
   #savedAt = performance.now();
   #hasChanges = false;
+  #indexedOffset = 0;
 
   constructor(deps: ImportDeps, options: RunOptions) {
     const { project } = options.query;
@@ -78,7 +84,8 @@ export class ImportRun {
 
   /** Rejects with the signal's reason, or with errors from the hub or the history. */
   async run(): Promise<void> {
-    this.#queue = new FileQueue(await this.#findFiles());
+    const files = await this.#findFiles();
+    this.#queue = new FileQueue(files);
     const meter = new RateMeter(this.#options.progress);
     try {
       for (let file = this.#queue.take(); file !== undefined; file = this.#queue.take()) {
@@ -86,6 +93,8 @@ export class ImportRun {
         if (performance.now() - this.#savedAt > SAVE_INTERVAL_MS) await this.#save();
       }
       await this.#deps.findProjects?.();
+      // Everything that a finished import has added is searchable.
+      if (files.length > 0) await this.#waitForIndex();
     } finally {
       await this.#save();
     }
@@ -173,7 +182,6 @@ export class ImportRun {
     target: FileImport,
     onRead: (offset: number) => void,
   ): Promise<FileResult> {
-    const { history } = this.#deps;
     const { query, isAutomatic, progress, signal } = this.#options;
     const openFile = this.#open(file);
     for (;;) {
@@ -183,12 +191,9 @@ export class ImportRun {
       const nextFile = end === undefined ? undefined : this.#queue.peek();
       if (nextFile !== undefined) this.#open(nextFile);
 
-      // Wait for the search index, so that everything reported as done is searchable. When
-      // backfilling text, each batch restarts the session's rebuild, so only wait at the end.
       await target.store(events);
-      if (query.capture === undefined || end !== undefined) {
-        await abortable(history.caughtUp(), signal);
-      }
+      // When backfilling text, each batch restarts the session's rebuild, so only wait at the end.
+      if (query.capture === undefined || end !== undefined) await this.#keepUp();
       onRead(offset);
 
       const { result } = target;
@@ -201,6 +206,19 @@ export class ImportRun {
       const state = isQuiet(file, this.#scannedAt) ? 'done' : 'recent';
       return { state, checkpoint: end.checkpoint };
     }
+  }
+
+  /** Waits for rebuilds, and for the search index if it has fallen too far behind. */
+  async #keepUp(): Promise<void> {
+    const { history } = this.#deps;
+    if (history.offset() - this.#indexedOffset >= MAX_UNINDEXED_EVENTS) await this.#waitForIndex();
+    else await abortable(history.caughtUp('rows'), this.#options.signal);
+  }
+
+  #waitForIndex(): Promise<void> {
+    const { history } = this.#deps;
+    this.#indexedOffset = history.offset();
+    return abortable(history.caughtUp(), this.#options.signal);
   }
 
   #open(file: Transcript): OpenFile {
