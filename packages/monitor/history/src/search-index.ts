@@ -1,5 +1,5 @@
 import type { AepEvent } from '@aepkit/envelope';
-import { findSearchText } from '@aepkit/model/activity';
+import { findSearchText, mayHaveSearchText } from '@aepkit/model/activity';
 import { parseJsonQuotingLongIds } from '@aepkit/utils';
 
 import type { Database } from './database.js';
@@ -13,6 +13,7 @@ const PAGE_CHARS = 32 * 1024;
  */
 const PADDING = '  ';
 
+type EventRow = readonly [offset: number, recency: number, type: string, json: string];
 type IndexedText = readonly [recency: number, text: string];
 
 export interface IndexedEvent {
@@ -25,12 +26,11 @@ export interface IndexedEvent {
 export function indexPage(db: Database, after: number, upTo: number): number {
   let end = upTo;
   const sql =
-    'SELECT offset, recency, json FROM events WHERE offset > ? AND offset <= ? ORDER BY offset';
+    'SELECT offset, recency, type, json FROM events WHERE offset > ? AND offset <= ? ORDER BY offset';
   const texts: IndexedText[] = [];
   let chars = 0;
-  const rows = db.arrays<[offset: number, recency: number, json: string]>(sql, after, upTo);
-  for (const [offset, recency, json] of rows) {
-    const text = readText(json);
+  for (const [offset, recency, type, json] of db.arrays<EventRow>(sql, after, upTo)) {
+    const text = mayHaveSearchText(type) ? readText(json) : undefined;
     if (text !== undefined) texts.push([recency, text]);
     chars += text?.length ?? 0;
     if (chars < PAGE_CHARS) continue;

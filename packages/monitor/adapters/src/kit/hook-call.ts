@@ -3,7 +3,7 @@ import type { JsonObject, JsonValue } from '@aepkit/envelope';
 import { createRedactor } from '@aepkit/redaction';
 import type { Redactor } from '@aepkit/taxonomy';
 import { MAX_IDENTIFIER_LENGTH } from '@aepkit/taxonomy/internal';
-import { isCount, isObject, own } from '@aepkit/utils';
+import { BoundedMap, isCount, isObject, own, setOwn } from '@aepkit/utils';
 
 import { AdapterError, type AdapterErrorCode } from './errors.js';
 import { firstString } from './read-json.js';
@@ -18,6 +18,8 @@ const RUN_ID = /^[A-Za-z0-9][A-Za-z0-9._-]*$/;
 
 /** Detects tokens that look like secrets. Created lazily. */
 let secretDetector: Redactor | undefined;
+/** Recent tokens that the detector has let through. The same few names come with every call. */
+const safeTokens = new BoundedMap<true>(100);
 
 /**
  * Returns whether a value is safe to store as metadata: a short name, such as a model's, that
@@ -25,8 +27,11 @@ let secretDetector: Redactor | undefined;
  */
 export function isToken(value: unknown): value is string {
   if (typeof value !== 'string' || !TOKEN.test(value)) return false;
+  if (safeTokens.has(value)) return true;
   secretDetector ??= createRedactor({ pii: false });
-  return secretDetector.text(value) === value;
+  const isSafe = secretDetector.text(value) === value;
+  if (isSafe) safeTokens.set(value, true);
+  return isSafe;
 }
 
 export function isRunId(value: unknown): value is string {
@@ -86,18 +91,16 @@ export interface PayloadNames {
 /** @throws {@link AdapterError} `invalid-payload` if the session id or hook name is invalid */
 export function parseHookCall(payload: unknown, { session, hook }: PayloadNames = {}): HookCall {
   const members = createMemberReader(payload, '$', 'invalid-payload');
-  // The copy has no inherited members, so `session` and `hook` can read it directly.
-  const fields = { ...(payload as object) };
-  const names = {
-    session_id: session ? session(fields) : own(fields, 'session_id'),
-    hook_event_name: hook ? hook(fields) : own(fields, 'hook_event_name'),
+  const readName = (name: string, find: PayloadNames['hook']): string => {
+    if (find === undefined) return members.required(name);
+    // The copy has no inherited members, so `find` can read it directly.
+    const found = { [name]: find({ ...(payload as object) }) };
+    return createMemberReader(found, '$', 'invalid-payload').required(name);
   };
-  const nameReader = createMemberReader(names, '$', 'invalid-payload');
-  return {
-    session: nameReader.required('session_id'),
-    hook: nameReader.required('hook_event_name'),
-    ...members,
-  };
+  return Object.assign(members, {
+    session: readName('session_id', session),
+    hook: readName('hook_event_name', hook),
+  });
 }
 
 /** @throws {@link AdapterError} with the given code and path if the value isn't an object */
@@ -160,14 +163,16 @@ function toJson(value: unknown, depth: number, reject: (message: string) => neve
       if (Array.isArray(value)) {
         return value.map((item: unknown) => toJson(item, depth + 1, reject));
       }
-      // fromEntries defines members; assigning would let the name `__proto__` set the prototype.
-      return Object.fromEntries(
-        Object.entries(value).map(([name, item]) => [
-          name.toWellFormed(),
-          toJson(item, depth + 1, reject),
-        ]),
-      );
+      return toJsonObject(value, depth, reject);
     default:
       return reject('contains a value that is not JSON');
   }
+}
+
+function toJsonObject(object: object, depth: number, reject: (message: string) => never): JsonObject {
+  const copy: Record<string, JsonValue> = {};
+  for (const name of Object.keys(object)) {
+    setOwn(copy, name.toWellFormed(), toJson(Reflect.get(object, name), depth + 1, reject));
+  }
+  return copy;
 }

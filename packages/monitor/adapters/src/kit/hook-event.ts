@@ -19,7 +19,7 @@ import {
   type SessionType,
   type VendorType,
 } from '@aepkit/taxonomy/internal';
-import { defined, ignoreErrors, own, ownString } from '@aepkit/utils';
+import { defined, ignoreErrors, own, ownString, setOwn } from '@aepkit/utils';
 
 import { withoutFiles, writesSecretFile } from './file-contents.js';
 import { answerMarks } from './forms.js';
@@ -175,7 +175,7 @@ export const DEFAULT_SEVERITIES: Readonly<Record<string, Severity>> = {
 
 /** Context shared by all the Events of one hook call. */
 export interface CallContext {
-  readonly defaultType: string;
+  readonly defaultType: () => string;
   /** Fields to merge into every request's `data`. */
   readonly request: JsonObject;
   /** The subagent that fired the hook, if any. */
@@ -190,7 +190,7 @@ export function recordEvent(
   context: CallContext,
   options: LowerOptions,
 ): RecordedEvent {
-  const { type = context.defaultType, tool, prompt } = event;
+  const { type = context.defaultType(), tool, prompt } = event;
   const subject = event.subject ?? tool?.name;
   const level = ceilingOf(options.ceilings, type);
   const data = buildData(event, type, context);
@@ -224,7 +224,7 @@ export function recordOmittedEvent(
   context: CallContext,
   options: LowerOptions,
 ): RecordedEvent {
-  const { type = context.defaultType, tool, outsideRun } = event;
+  const { type = context.defaultType(), tool, outsideRun } = event;
   // Calls without an id, which at `none` is all of them, are matched by their input digest.
   const hasId = tool?.call !== undefined && ceilingOf(options.ceilings, type) !== 'none';
   const needsPayload = tool === undefined ? type.startsWith('tool.') : !hasId;
@@ -441,6 +441,10 @@ function lowerExit({ data }: LowerInput, capture: Capture, options: LowerOptions
 function withoutUndefined(value: unknown): unknown {
   if (typeof value !== 'object' || value === null) return value;
   if (Array.isArray(value)) return value.map(withoutUndefined);
-  const members = Object.entries(value).filter(([, item]) => item !== undefined);
-  return Object.fromEntries(members.map(([name, item]) => [name, withoutUndefined(item)]));
+  const copy = {};
+  for (const name of Object.keys(value)) {
+    const item: unknown = Reflect.get(value, name);
+    if (item !== undefined) setOwn(copy, name, withoutUndefined(item));
+  }
+  return copy;
 }

@@ -57,7 +57,7 @@ export function readCall(
   const run = spec.run?.(call);
   const time = options.time ?? spec.time?.(call);
   const context = {
-    defaultType: toVendorType(spec.agent, call.hook),
+    defaultType: () => toVendorType(spec.agent, call.hook),
     request: buildResponseFields(terminal, options.expiresAt),
     subagent: spec.subagent?.(call),
     isOversized,

@@ -30,9 +30,11 @@ function joinTextParts(parts: readonly JsonObject[]): string {
 
 /** Returns the first of these own properties that's a non-empty string. */
 export function firstString(value: unknown, ...names: readonly string[]): string | undefined {
-  return names
-    .map((name) => ownString(value, name))
-    .find((text) => text !== undefined && text !== '');
+  for (const name of names) {
+    const text = ownString(value, name);
+    if (text !== undefined && text !== '') return text;
+  }
+  return undefined;
 }
 
 /** Parses an own property as a date, returning milliseconds since 1970 or NaN. */

@@ -184,7 +184,7 @@ function linkEvent(
   options: ReconcileOptions,
 ): readonly WireEvent[] {
   const linker = createLinker(time, options);
-  const context = { defaultType: '', request: {}, subagent: undefined };
+  const context = { defaultType: () => '', request: {}, subagent: undefined };
   linker.add(recordEvent(event, context, options.lowering));
   return linker.events;
 }

@@ -128,12 +128,14 @@ function runs({ words: [program = ''] }: ShellCommand, ...programs: readonly str
 
 export function readTestOutput(output: readonly string[]): TestOutput {
   const summary = findTestSummary(output);
-  const hasLine = (pattern: RegExp): boolean => output.some((line) => pattern.test(line.trim()));
+  const lines = output.map((line) => line.trim());
+  const hasLine = (pattern: RegExp): boolean => lines.some((line) => pattern.test(line));
+  const saysNotRun = hasLine(NOT_RUN);
   const isEmpty = summary?.passed === 0 && !summary.hasFailures;
   return {
     summary,
-    hasNotRun: isEmpty || (summary === undefined && (hasLine(NOT_RUN) || hasLine(NO_TEST_FILES))),
-    hasOtherFailure: [OTHER_FAILURE, ECHOED_FAILURE, NOT_RUN].some(hasLine),
+    hasNotRun: isEmpty || (summary === undefined && (saysNotRun || hasLine(NO_TEST_FILES))),
+    hasOtherFailure: saysNotRun || [OTHER_FAILURE, ECHOED_FAILURE].some(hasLine),
     isPartial: isTruncated(output),
     lines: output.length,
   };

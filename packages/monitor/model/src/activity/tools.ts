@@ -33,7 +33,13 @@ const ACTIONS = new Map(
   ),
 );
 
+let latest: { readonly tool: string; readonly action: ToolAction } = { tool: '', action: 'other' };
+
 /** Returns what a tool does. MCP tools and unknown ones are `other`. */
 export function findToolAction(tool: string): ToolAction {
-  return ACTIONS.get(tool.toLowerCase().replaceAll('_', '')) ?? 'other';
+  // Each call asks for its tool's action a dozen times in a row.
+  if (tool !== latest.tool) {
+    latest = { tool, action: ACTIONS.get(tool.toLowerCase().replaceAll('_', '')) ?? 'other' };
+  }
+  return latest.action;
 }

@@ -130,11 +130,17 @@ export function vendorEvent<Name extends VendorName>(
   return { type: vendorType(agent, name), data };
 }
 
+let latest: { readonly type?: string; readonly name?: VendorName | undefined } = {};
+
 /** Strips `x.{agent}.` from one of our vendor types. Returns undefined for any other type. */
 export function vendorName(type = ''): VendorName | undefined {
   if (!type.startsWith('x.')) return undefined;
-  const name = type.slice(type.indexOf('.', 'x.'.length) + 1);
-  return VENDOR_NAMES.find((each) => each === name);
+  // An Event's type is asked for dozens of times in a row.
+  if (type !== latest.type) {
+    const name = type.slice(type.indexOf('.', 'x.'.length) + 1);
+    latest = { type, name: VENDOR_NAMES.find((each) => each === name) };
+  }
+  return latest.name;
 }
 
 /** Returns `run.usage` for `x.codex.run.usage`, and types that aren't ours unchanged. */
