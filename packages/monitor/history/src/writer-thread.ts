@@ -4,7 +4,7 @@ import { setImmediate, setTimeout as sleep } from 'node:timers/promises';
 import { workerData } from 'node:worker_threads';
 
 import type { Position } from '@aepkit/envelope';
-import { serial, Wakeup } from '@aepkit/utils';
+import { ignoreErrors, serial, systemTimers, Wakeup, within } from '@aepkit/utils';
 import { sendNotice, serveTasks } from '@aepkit/utils/threads';
 
 import { addContent } from './add-content.js';
@@ -21,7 +21,7 @@ import {
   startDeletion,
   STEP_UNITS,
 } from './deletion.js';
-import { type DeriveGoal, deriveSome } from './derive.js';
+import { type DeriveGoal, deriveSome, isDerived } from './derive.js';
 import { type Failure, toFailure } from './errors.js';
 import { type SessionMarks, setCheckpoint, setMarks } from './marks.js';
 import type { ResolvedOptions } from './options.js';
@@ -36,13 +36,24 @@ import { type Group, type Outcome, Writer } from './writer.js';
 const STEP_MS = 5;
 /** Duration of a step when a reader is waiting for the result. */
 const URGENT_STEP_MS = 10;
+/**
+ * Duration of such a step for the search index, as long as no call is waiting. Each step adds a
+ * segment that has to be merged later, so long steps save almost a third of the index's cost.
+ */
+const LONG_STEP_MS = 100;
 /** The pause before each background step. */
 const PAUSE_MS = 10;
-/** After an idle time, let commits gather, since each step adds a segment to the search index. */
-const GATHER_MS = 100;
+/** How long commits may gather before the search index follows, unless a reader asks for it. */
+const GATHER_MS = 1000;
 /** If this many Events arrive during a pause, back off so that commits get 90% of the time. */
 const FLOOD_EVENTS = 20;
 const FLOOD_PAUSE_MS = 9 * STEP_MS;
+
+export interface WriterData {
+  readonly options: ResolvedOptions;
+  /** Shared memory that the client sets to 1 with each call, since a step can't see messages. */
+  readonly callFlag: Int32Array;
+}
 
 /** Reports changed activities or a background error. */
 export type WriterNotice = 'changed' | Failure;
@@ -68,7 +79,7 @@ export interface WriterTasks {
   close(): void;
 }
 
-const options = workerData as ResolvedOptions;
+const { options, callFlag } = workerData as WriterData;
 
 serveTasks(openTasks, (error) => toFailure(error, options.path));
 
@@ -127,9 +138,25 @@ function openTasks(): WriterTasks {
   }
 
   /** Returns whether the goal is reached. */
-  async function deriveStep(goal: DeriveGoal, ms: number): Promise<boolean> {
+  async function deriveStep(goal: DeriveGoal, ms: number, maxMs = ms): Promise<boolean> {
+    Atomics.store(callFlag, 0, 0);
     await yieldToCalls();
-    return mutate(() => deriveSome(db, goal, ms));
+    const deadline = performance.now() + maxMs;
+    const mayOverrun = (): boolean =>
+      Atomics.load(callFlag, 0) === 0 && performance.now() < deadline;
+    return mutate(() => deriveSome(db, goal, ms, mayOverrun));
+  }
+
+  /** Waits for a commit, and then for more of them, as long as only the search index is behind. */
+  async function gatherCommits(): Promise<void> {
+    await committed.wait();
+    const deadline = performance.now() + GATHER_MS;
+    // The next step runs into the same error, and reports it.
+    while (ignoreErrors(() => isDerived(db, { part: 'rows', upTo: writer.offset })) === true) {
+      const ms = deadline - performance.now();
+      if (ms <= 0) return;
+      await within(systemTimers, ms, committed.wait());
+    }
   }
 
   async function deriveInBackground(): Promise<void> {
@@ -140,9 +167,7 @@ function openTasks(): WriterTasks {
       const step = deriveQueue(() => deriveStep({ part: 'search', upTo: writer.offset }, STEP_MS));
       // After an error, `hasMore` is undefined, and the next commit triggers a retry.
       const hasMore = await step.then((isDone) => !isDone, sendFailure);
-      if (hasMore === true) continue;
-      await committed.wait();
-      await sleep(GATHER_MS);
+      if (hasMore !== true) await gatherCommits();
     }
   }
 
@@ -212,7 +237,7 @@ function openTasks(): WriterTasks {
     addContent: (copies) => store(() => db.transaction('write', () => addContent(db, copies))),
     async caughtUp({ part, upTo }) {
       const step = (target: DeriveGoal['part']) =>
-        deriveStep({ part: target, upTo }, URGENT_STEP_MS);
+        deriveStep({ part: target, upTo }, URGENT_STEP_MS, target === 'search' ? LONG_STEP_MS : 0);
       // Hold off `deriveInBackground`, which would read Events after `upTo`. Any that are out of
       // order would restart their session's rebuild.
       await deriveQueue(() => repeatUntilDone(() => step('recent')));

@@ -31,7 +31,7 @@ const SAVE_INTERVAL_MS = 3000;
  * The search index may fall this many Events behind, which bounds how long a search waits for it.
  * Each update of the index has a fixed cost, which would dominate for small files.
  */
-const MAX_UNINDEXED_EVENTS = 500;
+const MAX_UNINDEXED_EVENTS = 1000;
 
 /** Capture levels and redaction options, in a form that can be passed to a thread. */
 interface CapturePlan {
