@@ -235,6 +235,8 @@ export async function findSubagentTranscripts(
   { folder, ids = [''] }: SubagentFiles,
 ): Promise<readonly Transcript[]> {
   const start = join(path, '..', folder);
+  // Most sessions have no subagents, and finding the agent's folders takes several system calls.
+  if (!(await isFolder(start))) return [];
   const store = await loadStore(agent);
   if (!isInside(start, store)) return [];
 

@@ -30,7 +30,8 @@ export function isToken(value: unknown): value is string {
   if (safeTokens.has(value)) return true;
   secretDetector ??= createRedactor({ pii: false });
   const isSafe = secretDetector.text(value) === value;
-  if (isSafe) safeTokens.set(value, true);
+  // A copy, because a substring would keep its whole text in memory.
+  if (isSafe) safeTokens.set(structuredClone(value), true);
   return isSafe;
 }
 
@@ -169,7 +170,11 @@ function toJson(value: unknown, depth: number, reject: (message: string) => neve
   }
 }
 
-function toJsonObject(object: object, depth: number, reject: (message: string) => never): JsonObject {
+function toJsonObject(
+  object: object,
+  depth: number,
+  reject: (message: string) => never,
+): JsonObject {
   const copy: Record<string, JsonValue> = {};
   for (const name of Object.keys(object)) {
     setOwn(copy, name.toWellFormed(), toJson(Reflect.get(object, name), depth + 1, reject));
