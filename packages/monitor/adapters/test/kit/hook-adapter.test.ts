@@ -89,7 +89,8 @@ describe('an adapter and its capture levels', () => {
     const model = (value: string): unknown =>
       testAdapter().handle(call('Start', { model: value }))[0]?.json;
     expect(model('claude-sonnet-4-5-20250929')).toContain('claude-sonnet-4-5-20250929');
-    expect(model(planted)).not.toContain(planted);
+    // Twice, because recent words are remembered.
+    expect([model(planted), model(planted)].join()).not.toContain(planted);
   });
 });
 

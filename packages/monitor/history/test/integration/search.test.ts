@@ -29,6 +29,15 @@ async function found(history: History, query: SearchQuery): Promise<string[]> {
 }
 
 describe('search', () => {
+  it('the index follows a commit even if nobody waits for it', async () => {
+    await using store = await testStore();
+    const countHits = async () => (await store.history.search({ text: 'cart' })).hits.length;
+    for (const seq of [0, 1]) {
+      await store.history.append([prompt(seq, 'Fix the cart')]);
+      await expect.poll(countHits, { timeout: 10_000 }).toBe(seq + 1);
+    }
+  });
+
   it('search finds a number in a call, with all of its digits', async () => {
     await using store = await testStore();
     const data = { tool: { name: 'refund' }, args: { order: 48_151_623, user: 7777 } };

@@ -27,6 +27,7 @@ describe('findSearchText', () => {
       'a.ts x 2',
     ],
     ['tool.completed', { result: 'two\n  lines\0here' }, 'output', 'two lines here'],
+    ['tool.completed', { result: 'a\tb  c \0d\u00a0e' }, 'output', 'a b c d e'],
     ['tool.failed', { error: { message: 'no rule' } }, 'error', 'no rule'],
     ['x.codex.run.error', { error: { message: 'quota exceeded' } }, 'error', 'quota exceeded'],
     ['attention.requested', { prompt: 'Cafe\u0301?' }, 'request', 'Café?'],

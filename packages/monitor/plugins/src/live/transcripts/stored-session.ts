@@ -86,8 +86,8 @@ export class StoredSession {
    * to be read again, since the hooks may miss something.
    */
   hasOpenTurn = false;
-  /** A deleted session must not be imported again. Undefined before the first `refresh`. */
-  isDeleted: boolean | undefined;
+  /** A deleted session must not be imported again, even if its import has begun. */
+  isDeleted = false;
   /** The offset of the last Event that was taken into account. */
   #last: number | undefined;
   #openRun: string | undefined;
@@ -106,7 +106,7 @@ export class StoredSession {
 
   /** Call this before each batch, because hooks may report more during an import. */
   async refresh(): Promise<void> {
-    this.isDeleted ??= (await this.#history.deletedPosition(this.#session)) !== undefined;
+    this.isDeleted ||= (await this.#history.deletedPosition(this.#session)) !== undefined;
     if (this.isDeleted) return;
     const query = { session: this.#session, types: this.#types, after: this.#last };
     for await (const { event, offset } of this.#history.events(query)) {
