@@ -147,9 +147,8 @@ function openTasks(): WriterTasks {
     return mutate(() => deriveSome(db, goal, ms, mayOverrun));
   }
 
-  /** Waits for a commit, and then for more of them, as long as only the search index is behind. */
+  /** Waits for more commits, as long as only the search index is behind. */
   async function gatherCommits(): Promise<void> {
-    await committed.wait();
     const deadline = performance.now() + GATHER_MS;
     // The next step runs into the same error, and reports it.
     while (ignoreErrors(() => isDerived(db, { part: 'rows', upTo: writer.offset })) === true) {
@@ -164,10 +163,14 @@ function openTasks(): WriterTasks {
       const before = writer.offset;
       await sleep(PAUSE_MS);
       if (writer.offset - before >= FLOOD_EVENTS) await sleep(FLOOD_PAUSE_MS);
-      const step = deriveQueue(() => deriveStep({ part: 'search', upTo: writer.offset }, STEP_MS));
+      const upTo = writer.offset;
+      const step = deriveQueue(() => deriveStep({ part: 'search', upTo }, STEP_MS));
       // After an error, `hasMore` is undefined, and the next commit triggers a retry.
       const hasMore = await step.then((isDone) => !isDone, sendFailure);
-      if (hasMore !== true) await gatherCommits();
+      if (hasMore === true) continue;
+      // A commit can overtake the step, which then doesn't cover it.
+      if (writer.offset === upTo) await committed.wait();
+      await gatherCommits();
     }
   }
 
