@@ -37,6 +37,7 @@ it.each([
   ['names of keys', (index: number) => ({ pk: index, key: `AB-${index}` })],
   ['usage counts', (index: number) => ({ input_tokens: index, output_tokens: index })],
   ['the same message', () => 'no key!'],
+  ['the same code', () => 'if (cache.has(key)) return cache.get(key);\n'.repeat(24)],
 ])('a limited redactor handles JSON with rows of %s', (_, createRow) => {
   const rows = Array.from({ length: 500 }, (_, index) => createRow(index));
   // An Event's content can be redacted twice within one limit.
