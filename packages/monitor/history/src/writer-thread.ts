@@ -147,11 +147,13 @@ function openTasks(): WriterTasks {
     return mutate(() => deriveSome(db, goal, ms, mayOverrun));
   }
 
+  const areRowsDerived = (): boolean => isDerived(db, { part: 'rows', upTo: writer.offset });
+
   /** Waits for more commits, as long as only the search index is behind. */
   async function gatherCommits(): Promise<void> {
     const deadline = performance.now() + GATHER_MS;
     // The next step runs into the same error, and reports it.
-    while (ignoreErrors(() => isDerived(db, { part: 'rows', upTo: writer.offset })) === true) {
+    while (ignoreErrors(areRowsDerived) === true) {
       const ms = deadline - performance.now();
       if (ms <= 0) return;
       await within(systemTimers, ms, committed.wait());
@@ -266,6 +268,13 @@ function openTasks(): WriterTasks {
     setCheckpoint: (name, value) => setCheckpoint(db, name, value),
     setBookmark: (name, text) =>
       void db.run('INSERT OR REPLACE INTO bookmarks VALUES (?, ?)', name, text),
-    close: () => db.close(),
+    close() {
+      // A reader that can't write the file would otherwise miss the commits that have gathered.
+      const goal = { part: 'search', upTo: writer.offset } as const;
+      ignoreErrors(
+        () => areRowsDerived() && !isDerived(db, goal) && deriveSome(db, goal, LONG_STEP_MS),
+      );
+      db.close();
+    },
   };
 }

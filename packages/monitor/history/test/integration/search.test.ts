@@ -5,6 +5,7 @@ import { describe, expect, it } from 'vitest';
 
 import { withDatabase } from '../../src/database.js';
 import type { History, SearchQuery } from '../../src/index.js';
+import { readState } from '../../src/schema.js';
 import { at, testStore } from '../support.js';
 
 const HOUR = 3_600_000;
@@ -36,6 +37,13 @@ describe('search', () => {
       await store.history.append([prompt(seq, 'Fix the cart')]);
       await expect.poll(countHits, { timeout: 10_000 }).toBe(seq + 1);
     }
+  });
+
+  it('closing indexes the latest commit, for readers that cannot write', async () => {
+    await using store = await testStore();
+    await store.history.append([prompt(0, 'Fix the cart')]);
+    await store.history.close();
+    expect(withDatabase(store.path, (db) => readState(db).texts)).toBe(1);
   });
 
   it('search finds a number in a call, with all of its digits', async () => {

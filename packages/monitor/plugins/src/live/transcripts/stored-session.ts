@@ -119,7 +119,8 @@ export class StoredSession {
   /**
    * Spares `refresh` from reading back what the import has just stored.
    *
-   * @param added the Events that directly follow the last `refresh`, in order
+   * @param added the Events that directly follow the last `refresh`, in order. `HookIngest`
+   *   ensures that, since it queues each session's calls.
    */
   async addStored(added: readonly AepEvent[]): Promise<void> {
     const events = added.filter(({ type }) => this.#types.includes(type));
