@@ -6,7 +6,7 @@ import { type AST, parseRegExpLiteral } from '@eslint-community/regexpp';
 import { type CharSet, charsOf, EVERYTHING, oddsAfter, oddsOf } from './char-sets.ts';
 
 /** What a match can have before its trigger. */
-export interface Lead {
+interface Lead {
   readonly min: number;
   readonly max: number;
   readonly chars: CharSet;
