@@ -29,16 +29,16 @@ const FILES: Readonly<Record<string, string>> = {
 const readExample = (file: string) =>
   readFileSync(join(ROOT, 'docs/examples/own-agent', file), 'utf8');
 const readProgram = (framework: string) => readExample(FILES[framework]!);
-/** Returns the row of the page's table that says what to install. */
-const readRow = (framework: string) =>
-  PAGE.split('\n').find((line) => line.startsWith(`| [${framework}]`))!;
+/** Returns the item of the page's list that says what to install. */
+const readItem = (framework: string) =>
+  PAGE.split(/\n(?! )/).find((item) => item.startsWith(`- [${framework}]`))!;
 
 /** Installs a recipe's packages beside our packed ones. */
 async function install(framework: string, folder: string): Promise<void> {
   const ours = inject('packages')
     .filter(({ short }) => short === 'emitter' || short === 'server')
     .map((each) => [each.name, `link:${installedFolder(lab, each)}`] as const);
-  const pinned = findInstalledNames(readRow(framework)).map(
+  const pinned = findInstalledNames(readItem(framework)).map(
     (name) => name.split(/(?<=.)@/) as [string, string],
   );
   await download(folder, Object.fromEntries([...pinned, ...ours]));

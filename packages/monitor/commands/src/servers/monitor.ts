@@ -17,7 +17,6 @@ import { rejectCollectorSettings } from './wrong-server.js';
 const COMMON_FLAGS = {
   data: ['folder', 'Folder for the history and the tokens'],
   upstream: ['urls', 'Collectors and relays whose Events to show'],
-  follow: ['folders', 'Folders of JSON Lines files whose Events to show'],
 } as const;
 
 /** Hooks and services run `aep monitor` without a subcommand, which defaults to `run`. */
