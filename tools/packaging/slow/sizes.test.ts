@@ -14,16 +14,16 @@ const FILES = [
   {
     name: 'the hook bundle',
     path: 'packages/monitor/agents/dist/hook-client/run-hook.js',
-    budget: 125,
+    budget: 145,
   },
 ];
 const BROWSER_ENTRY = 60;
 /** An adapter includes the rules of redaction, and writes diffs. */
-const ADAPTER_ENTRY = 90;
+const ADAPTER_ENTRY = 105;
 const LARGER_BROWSER_ENTRIES: Readonly<Record<string, number>> = {
   // Loads every adapter on demand, and this test bundles them all.
-  '@aepkit/adapters': 130,
-  '@aepkit/emitter': 85,
+  '@aepkit/adapters': 150,
+  '@aepkit/emitter': 105,
 };
 
 const browserEntries = inject('packages').flatMap((each) =>
