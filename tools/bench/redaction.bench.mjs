@@ -93,6 +93,8 @@ async function compareSpeed(name, texts, atLeast) {
     }
   };
   const sides = [overAll(redactor.text), overAll(findTheirs)];
+  // One round is too short for V8 to optimize either side, and its compiling would be counted.
+  await inTurns(size(8, 1), 1, sides);
   const times = await inTurns(size(7, 1), texts.join('').length, sides);
   const [ours, theirs] = times.map(({ cpu }) => 1000 / cpu);
   compare(`Redact ${name}`, { unit: 'MB/s', ours, peers: { secretlint: theirs }, atLeast });
