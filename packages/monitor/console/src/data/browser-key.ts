@@ -140,6 +140,8 @@ async function signIn({ id, privateKey }: BrowserKey): Promise<string | undefine
     const response = await anonymousApi.call('POST /api/browser-keys/{id}/tokens', { id, body });
     return response.token;
   } catch (error) {
+    // A restart between the two requests voids the nonce. That's an outage, and not a refusal.
+    if (hasCode(error, 'invalid-signature')) throw new Error('the nonce expired', { cause: error });
     // Only delete the browser key if the monitor no longer recognizes it.
     if (!hasCode(error, 'unknown-key')) throw error;
     // Another tab may have stored a new key since.
