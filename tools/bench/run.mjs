@@ -17,16 +17,13 @@ import { hasNats } from '@aepkit/testkit/nats';
 import { hasPostgres } from '@aepkit/testkit/postgres';
 import { format, resolveConfig } from 'prettier';
 
-import { renderChart } from './lib/chart.mjs';
 import { hasJq, hasOtelcol } from './lib/collectors.mjs';
-import { pickJobs } from './lib/jobs.mjs';
 import { hasNchan } from './lib/relays.mjs';
-import { combineRuns, listBenchmarks, readComparisons, renderPage } from './lib/report.mjs';
+import { combineRuns, listBenchmarks, renderPage } from './lib/report.mjs';
 import PEERS from './peers/package.json' with { type: 'json' };
 
 const ROOT = resolve(import.meta.dirname, '../..');
 const PAGE = join(ROOT, 'docs/reference/performance.md');
-const CHART = join(ROOT, 'docs/images/performance.svg');
 const PATTERNS = [
   'tools/bench/*.bench.mjs',
   '{apps,packages,packages/monitor}/*/bench/*.bench.mjs',
@@ -209,7 +206,7 @@ function listMissingPeers(benchmarks) {
 async function writeDocs(results) {
   const page = renderPage(readFileSync(PAGE, 'utf8'), results);
   writeFileSync(PAGE, await format(page, { ...(await resolveConfig(PAGE)), filepath: PAGE }));
-  writeFileSync(CHART, renderChart(pickJobs(readComparisons(page))));
+  console.log(`check the first table of ${relative(process.cwd(), PAGE)}, which isn't generated`);
 }
 
 function readResults() {

@@ -1,4 +1,4 @@
-// Turns the rows of a run into the tables of the performance page, and reads those tables back.
+// Turns the rows of a run into the tables of the performance page.
 import { formatValue, median, relativeSpeed } from '@aepkit/bench-kit';
 
 /** A generated block names its kind and its benchmarks: `<!-- comparisons: relays durable -->`. */
@@ -6,28 +6,11 @@ const BLOCK = /(<!-- (comparisons|figures|machine):(.*?) -->)([^]*?)(<!-- end --
 
 const splitNames = (text) => text.match(/\S+/g) ?? [];
 const round = (value, digits) => value.toLocaleString('en', { maximumSignificantDigits: digits });
-const toNumber = (text) => Number.parseFloat(text.replaceAll(',', ''));
 const capitalize = (text) => text.replace(/^(?!aep)./, (letter) => letter.toUpperCase());
 
 /** Returns the names of the benchmarks that a page shows, in its order. */
 export function listBenchmarks(page) {
   return [...new Set([...page.matchAll(BLOCK)].flatMap((block) => splitNames(block[3])))];
-}
-
-/** Returns our `speed` relative to each peer, for each task on a page. */
-export function readComparisons(page) {
-  const tables = [...page.matchAll(BLOCK)].filter((block) => block[2] === 'comparisons');
-  return tables.flatMap((block) => {
-    const lines = block[4].match(/^\|.*/gm) ?? [];
-    const [head, , ...body] = lines.map((line) => line.split(/ *\| */).slice(1, -1));
-    return body.flatMap(([task, ours, ...cells]) =>
-      cells.flatMap((cell, column) => {
-        if (cell === '') return [];
-        const figures = { unit: ours.split(' ')[1], ours: toNumber(ours), theirs: toNumber(cell) };
-        return { task, peer: head[column + 2], speed: relativeSpeed(figures) };
-      }),
-    );
-  });
 }
 
 /** Returns each row's medians over several runs, with the range of our cost beside a peer's. */

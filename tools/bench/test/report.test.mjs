@@ -1,8 +1,6 @@
 import { expect, it } from 'vitest';
 
-import { renderChart } from '../lib/chart.mjs';
-import { pickJobs } from '../lib/jobs.mjs';
-import { combineRuns, listBenchmarks, readComparisons, renderPage } from '../lib/report.mjs';
+import { combineRuns, listBenchmarks, renderPage } from '../lib/report.mjs';
 
 const PAGE = 'Intro\n<!-- comparisons: parse -->\nstale\n<!-- end -->\nOutro';
 const MACHINE = { processors: 2, model: 'M', system: 'Linux', node: 'v24' };
@@ -57,38 +55,6 @@ it('each task gets one row, and a figure that is compared stands only there', ()
   ]);
 });
 
-it('published comparisons can be read back', () => {
-  const rows = [
-    toRow({ unit: 'µs of CPU', ours: 1680, theirs: 420 }),
-    toRow({ task: 'Send', peer: 'b', unit: 'MB/s', ours: 6, theirs: 2 }),
-  ];
-
-  expect(readComparisons(renderPage(PAGE, { rows }))).toEqual([
-    { task: 'Parse', peer: 'peer', speed: 0.25 },
-    { task: 'Send', peer: 'b', speed: 3 },
-  ]);
-});
-
-it('the chart shows a loss as a loss, and escapes its labels', () => {
-  const chart = renderChart([{ title: 'Parse <b>', peer: 'peer', speed: 0.25 }]);
-
-  expect(chart).toMatch(/<rect [^>]*class="slower"/);
-  expect(chart).toContain('Parse &lt;b>');
-});
-
-const JOBS = { Libraries: [{ title: 'Read', task: 'Parse', peers: ['a', 'b'] }] };
-const AGAINST_A = { task: 'Parse', peer: 'a', speed: 3 };
-
-it('a job is shown against whichever of its peers did best', () => {
-  expect(pickJobs([AGAINST_A, { task: 'Parse', peer: 'b', speed: 0.5 }], JOBS)).toEqual([
-    { group: 'Libraries', title: 'Read', peer: 'b', speed: 0.5 },
-  ]);
-});
-
-it("the chart isn't drawn without a peer, since that might have been the best", () => {
-  expect(() => pickJobs([AGAINST_A], JOBS)).toThrow('"Parse" has no result for b');
-});
-
 it('several runs give their medians, and the range of the multiple', () => {
   const runs = [
     [1, 4],
@@ -98,5 +64,4 @@ it('several runs give their medians, and the range of the multiple', () => {
   const page = renderPage(PAGE, { rows: combineRuns(runs) });
 
   expect(page).toContain('| Parse | 2 ns | 4 (0.25–0.75×) |');
-  expect(readComparisons(page)).toMatchObject([{ speed: 2 }]);
 });
