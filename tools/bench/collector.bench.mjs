@@ -34,7 +34,7 @@ const MIN_STORED_BYTES = 500;
 const LOADS = [
   { task: 'Batches with text', perBatch: 20, requests: 20, hasText: true, goal: 0.5 },
   { task: 'Batches of 100', perBatch: 100, requests: 20, goal: 0.5 },
-  { task: 'Batches of 100, short sessions', perBatch: 100, perSession: 5, requests: 20, goal: 0.7 },
+  { task: 'Batches of short sessions', perBatch: 100, perSession: 5, requests: 20, goal: 0.7 },
   { task: 'Single Events', perBatch: 1, requests: 200, goal: 1.5 },
 ];
 const MEMORY_GOAL_MB = 150;

@@ -95,7 +95,7 @@ const TASKS = {
     targets: { 'socket.io': 1 },
   },
   'Receive batches of 100': { job: receive({ perBatch: 100 }, 6), peers: WITH_BATCHES },
-  'Receive batches of 20 with 4 KB of text': {
+  'Receive batches with text': {
     job: receive({ ...WITH_TEXT, perBatch: 20 }, 7),
     peers: WITH_BATCHES,
   },
@@ -113,10 +113,10 @@ const TASKS = {
     job: stream({ via: 'ws', senders: 1, consumers: 100, requests: 150 }),
     peers: ['socket.io', 'Nchan'],
   },
-  'From 16 senders to 100 SSE readers': { job: broadcast('sse'), peers: ['better-sse', 'Nchan'] },
-  'From 16 senders to 100 WebSockets': { job: broadcast('ws'), peers: ['socket.io', 'Nchan'] },
+  '16 senders, 100 SSE readers': { job: broadcast('sse'), peers: ['better-sse', 'Nchan'] },
+  '16 senders, 100 WebSockets': { job: broadcast('ws'), peers: ['socket.io', 'Nchan'] },
   'Replay a session': { job: replay(SINGLE, 10), peers: WITH_HISTORY, targets: { Nchan: 2 } },
-  'Replay a session with 4 KB of text': {
+  'Replay a session with text': {
     job: replay(WITH_TEXT, 2),
     peers: WITH_HISTORY,
     targets: { 'socket.io': 1.4 },
