@@ -4,9 +4,25 @@ import { formatValue, median, relativeSpeed } from '@aepkit/bench-kit';
 /** A generated block names its kind and its benchmarks: `<!-- comparisons: relays durable -->`. */
 const BLOCK = /(<!-- (comparisons|figures|machine):(.*?) -->)([^]*?)(<!-- end -->)/g;
 
+/** The page leaves out these rows, since each says the same as one that it shows. */
+const REDUNDANT = new Set([
+  'Search by severity',
+  'Search by severity, with aep tail',
+  'Match an Event against 10,000 filters',
+  'List sessions, slowest filter and sort order',
+  'Load the filter options',
+  'Search for a word that 9% of sessions contain',
+  'Insights, first request',
+  'Insights, 30 days',
+  'List the sessions behind a finding',
+  'aep hook codex (no monitor) vs. an empty Node program',
+  'aep hook gemini-cli (no monitor) vs. an empty Node program',
+]);
+
 const splitNames = (text) => text.match(/\S+/g) ?? [];
 const round = (value, digits) => value.toLocaleString('en', { maximumSignificantDigits: digits });
 const capitalize = (text) => text.replace(/^(?!aep)./, (letter) => letter.toUpperCase());
+const isRedundant = ({ row, comparison }) => REDUNDANT.has(comparison?.task ?? capitalize(row));
 
 /** Returns the names of the benchmarks that a page shows, in its order. */
 export function listBenchmarks(page) {
@@ -43,7 +59,7 @@ export function renderPage(page, results) {
   return page.replace(BLOCK, (block, start, kind, names, _old, end) => {
     if (results.isPartial && (kind === 'machine' || !splitNames(names).every(hasRun))) return block;
     const rows = splitNames(names).flatMap((name) =>
-      results.rows.filter(({ bench }) => bench === name),
+      results.rows.filter((row) => row.bench === name && !isRedundant(row)),
     );
     const comparisons = rows.flatMap((row) => row.comparison ?? []);
     const isCompared = (row) => row.comparison ?? comparisons.some(({ task }) => task === row.row);

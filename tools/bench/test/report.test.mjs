@@ -55,6 +55,17 @@ it('each task gets one row, and a figure that is compared stands only there', ()
   ]);
 });
 
+it('redundant figures and comparisons stay off the page', () => {
+  const rows = [
+    toRow(),
+    toRow({ task: 'Search by severity' }),
+    { bench: 'parse', row: 'load the filter options', value: 1, unit: 'ms' },
+  ];
+  const page = renderPage(`${PAGE}<!-- figures: parse --><!-- end -->`, { rows });
+
+  expect(page.match(/Parse|Search|Load/g)).toEqual(['Parse']);
+});
+
 it('several runs give their medians, and the range of the multiple', () => {
   const runs = [
     [1, 4],
