@@ -22,7 +22,7 @@ const SIGNALS = { status: 'Status file', transcript: 'Transcript', commands: 'Co
 /** Columns of what an agent accepts. */
 const ACTIONS: Readonly<Record<string, (agent: RecordedAgent) => string>> = {
   Stop: describeStop,
-  'Pause and resume': (agent) => (findAbilities(agent).pauses ? 'before its next call' : 'no'),
+  Pause: (agent) => (findAbilities(agent).pauses ? 'yes' : 'no'),
   Reply: describeReply,
 };
 const SUBJECTS = Object.keys(COLUMNS) as Subject[];
@@ -125,15 +125,13 @@ function describeStop({ steering = {} }: RecordedAgent): string {
   const later = Object.values(pausePoints).some(({ stop }) => stop)
     ? 'after the running call'
     : 'no';
-  const places = [server && 'with its shared server', stopKeys && 'in [a pane](#terminals)'].filter(
-    Boolean,
-  );
+  const places = [server && 'with its shared server', stopKeys && 'in a pane'].filter(Boolean);
   return places.length === 0 ? later : `immediately ${places.join(' or ')}, otherwise ${later}`;
 }
 
 function describeReply({ replies = {} }: RecordedAgent): string {
   if (replies.plugin === true || replies.command !== undefined) return 'yes';
-  return replies.terminal === undefined ? 'no' : 'in [a pane](#terminals)';
+  return replies.terminal === undefined ? 'no' : 'in a pane';
 }
 
 function hasSignals({ coverage }: RecordedAgent): boolean {
