@@ -5,4 +5,4 @@ export type { CallerId } from './principal.js';
 export { isLocal } from './request-rules.js';
 export { createSecret } from './secrets.js';
 export { findPlainToken, NO_TOKENS_LINE, tokenLine } from './token-file.js';
-export { MAX_TOKENS, singleToken } from './tokens.js';
+export { DEFAULT_TOKEN, MAX_TOKENS, singleToken } from './tokens.js';

@@ -26,6 +26,8 @@ export interface OwnerToken {
   readonly token: string;
   /** The endpoint's process id. */
   readonly pid: number;
+  /** The endpoint's `token` setting, as `sha256:` and its hash. */
+  readonly tokenSetting?: string;
 }
 
 /** Where an endpoint exchanges a write proof for the full owner token. */
@@ -40,6 +42,11 @@ const PROOF_TIMEOUT_MS = 10_000;
 /** Returns the path of the owner token file in a collector's data folder. */
 export function ownerTokenFile(folder: string): string {
   return join(folder, FILE_NAME);
+}
+
+/** Returns whether the endpoint was started with this token, as in `AEP_TOKEN`. */
+export function isTokenSetting({ tokenSetting }: OwnerToken, token: string): boolean {
+  return [token, `sha256:${hash('sha256', token)}`].includes(tokenSetting ?? '');
 }
 
 /** Replaces a wildcard address in a URL with the matching loopback address. */
@@ -184,14 +191,14 @@ function proofFile(file: string, secret: string): string {
 }
 
 function parseOwnerToken(text: string): OwnerToken | undefined {
-  const { url, token, pid } =
+  const { url, token, pid, tokenSetting } =
     ignoreErrors(() => JSON.parse(text) as Record<string, unknown> | null) ?? {};
   if (typeof url !== 'string' || !URL.canParse(url) || !/^https?:$/.test(new URL(url).protocol)) {
     return undefined;
   }
   if (typeof token !== 'string' || !/^(?:aepk_)?[\w-]{43}$/.test(token)) return undefined;
   if (typeof pid !== 'number' || !Number.isSafeInteger(pid) || pid < 1) return undefined;
-  return { url, token, pid };
+  return { url, token, pid, ...(typeof tokenSetting === 'string' && { tokenSetting }) };
 }
 
 function isSameEndpoint(expected: string | URL, actual: string): boolean {

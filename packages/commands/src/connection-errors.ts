@@ -82,7 +82,7 @@ export function describeCause(error: unknown): string {
 /** Appended to the error message, by HTTP status. */
 const ADVICE: Readonly<Record<number, string>> = {
   400: 'Check your arguments and flags with --help',
-  401: 'Set AEP_TOKEN to a token for this collector',
+  401: "Set AEP_TOKEN to a token for this collector, or unset it if that's your own",
   403: 'If AEP_TOKEN is set, check its scopes, or unset it to use the owner token',
 };
 

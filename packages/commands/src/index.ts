@@ -32,7 +32,6 @@ export {
   type Endpoint,
   type EndpointFlags,
   findEndpoint,
-  isCreatedToken,
   NoServerError,
   resolveEndpoint,
 } from './endpoint.js';

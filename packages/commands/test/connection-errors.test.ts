@@ -10,7 +10,7 @@ it.each([
   [
     401,
     { error: 'unauthorized', detail: 'no token' },
-    'no token. Set AEP_TOKEN to a token for this collector',
+    "no token. Set AEP_TOKEN to a token for this collector, or unset it if that's your own",
   ],
   [401, { error: 'unauthorized', detail: 'the URL redirects to b' }, 'the URL redirects to b'],
   [409, { error: 'busy' }, 'http://a refused this (busy)'],

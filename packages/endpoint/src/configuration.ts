@@ -141,8 +141,9 @@ export async function prepareEndpoint(configuration: Configuration): Promise<Pre
   const path = values['token-file'] ?? files.tokens;
   const text = await readTokenFile(path, { mayBeMissing: values['token-file'] === undefined });
   const tokenFile = path === undefined ? undefined : await checkTokenFile(path, text, values);
-  const owner = files.ownerToken === undefined ? undefined : createOwner(files.ownerToken);
   const tokens = { tokens: parseTokens(text, values.token), areLost: tokenFile?.isLost === true };
+  const owner =
+    files.ownerToken === undefined ? undefined : createOwner(files.ownerToken, values.token);
   const accessOptions = toAccessOptions(values, tokens, owner);
   // The constructor validates the options, which has to happen before the store is opened.
   inTermsOfSettings(() => new Access(accessOptions));

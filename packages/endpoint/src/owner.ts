@@ -1,6 +1,6 @@
 // Agents can read their user's files, so the token on disk can't answer requests or change the
 // endpoint. The full token stays in memory, for callers who prove they can write next to that file.
-import { createSecret, proofNeeded } from '@aepkit/access/internal';
+import { createSecret, proofNeeded, singleToken } from '@aepkit/access/internal';
 import {
   localUrl,
   removeOwnerToken,
@@ -10,7 +10,7 @@ import {
   writeOwnerToken,
 } from '@aepkit/access/internal/owner-token';
 import { json, type Logger } from '@aepkit/plugin';
-import { backgroundTimers, delay, succeeds } from '@aepkit/utils';
+import { backgroundTimers, defined, delay, succeeds } from '@aepkit/utils';
 import { isDiskFull } from '@aepkit/utils/files';
 
 import { wrapErrors } from './errors.js';
@@ -26,10 +26,13 @@ export interface Owner {
   readonly limitedToken: string;
   /** Where `limitedToken` is written. */
   readonly file: string;
+  /** Tells `aep` whether the `AEP_TOKEN` of its shell is only there to configure this server. */
+  readonly tokenSetting: string | undefined;
 }
 
-export function createOwner(file: string): Owner {
-  return { token: createSecret(), limitedToken: createSecret(), file };
+export function createOwner(file: string, setting: string | undefined): Owner {
+  const tokenSetting = setting === undefined ? undefined : singleToken(setting).token;
+  return { token: createSecret(), limitedToken: createSecret(), file, tokenSetting };
 }
 
 /**
@@ -37,11 +40,12 @@ export function createOwner(file: string): Owner {
  * trying in the background. Returns a function that removes the file again.
  */
 export async function publishOwnerToken(
-  { file, limitedToken: token }: Owner,
+  { file, limitedToken: token, tokenSetting }: Owner,
   url: string,
   logger: Logger,
 ): Promise<() => Promise<void>> {
-  const write = () => writeOwnerToken(file, { url: localUrl(url), token, pid: process.pid });
+  const content = { url: localUrl(url), token, pid: process.pid, ...defined({ tokenSetting }) };
+  const write = () => writeOwnerToken(file, content);
   const stopping = new AbortController();
   async function retry(): Promise<void> {
     while (await delay(backgroundTimers, RETRY_MS, stopping.signal)) {

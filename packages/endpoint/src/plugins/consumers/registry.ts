@@ -1,4 +1,10 @@
-import { isOutsidePrefixes, type Principal, senderOf } from '@aepkit/access/internal/principal';
+import { DEFAULT_TOKEN } from '@aepkit/access/internal';
+import {
+  isOutsidePrefixes,
+  OWNER,
+  type Principal,
+  senderOf,
+} from '@aepkit/access/internal/principal';
 import type { Names } from '@aepkit/hub';
 import { systemTimers, within } from '@aepkit/utils';
 
@@ -39,8 +45,13 @@ interface Unwritten {
   readonly consumer: Consumer;
 }
 
+/** With the server's own `AEP_TOKEN`, `aep` signs in as the owner, and a program with that token. */
+const OPERATOR: readonly string[] = [OWNER, DEFAULT_TOKEN];
+
 export function belongsTo({ token, customer }: Consumer, caller: Principal): boolean {
-  if (token !== senderOf(caller)) return false;
+  const sender = senderOf(caller);
+  const isOperator = OPERATOR.includes(sender) && caller.scopes.has('control');
+  if (token !== sender && !(isOperator && OPERATOR.includes(token))) return false;
   return customer === undefined || !isOutsidePrefixes(caller, customer);
 }
 

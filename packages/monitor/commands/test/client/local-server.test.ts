@@ -1,3 +1,4 @@
+import { hash } from 'node:crypto';
 import { chmod, mkdir, writeFile } from 'node:fs/promises';
 
 import { type EndpointFlags, findEndpoint } from '@aepkit/commands';
@@ -94,14 +95,15 @@ describe('findEndpoint', () => {
     for (const name of ['AEP_TOKEN', 'AEP_URL', 'AEP_DATA']) {
       await expect(findWith({ [name]: '' })).rejects.toThrow(`${name} is empty`);
     }
-    for (const token of [CREATED.slice(0, -1), `"${CREATED}"`, `Bearer ${CREATED}`]) {
+    for (const token of [CREATED.slice(0, -1), `"${CREATED}"`, `Bearer ${CREATED}`, 'hand-made']) {
       expect(await findWith({ AEP_TOKEN: token })).toMatchObject({ token });
     }
   });
 
   it("uses the owner's key for your own server, and AEP_TOKEN for others", async () => {
     await using home = await tempDir();
-    await writeFile(home.file('owner-token'), owner(), { mode: 0o600 });
+    const tokenSetting = `sha256:${hash('sha256', 'mine')}`;
+    await writeFile(home.file('owner-token'), owner({ tokenSetting }), { mode: 0o600 });
     const env = { AEP_DATA: home.path };
     expect(await find({}, env)).toMatchObject({ url: 'http://127.0.0.1:8787/', token: OWNER });
     expect(await find({ url: 'http://localhost:8787' }, env)).toMatchObject({
@@ -109,6 +111,7 @@ describe('findEndpoint', () => {
       token: OWNER,
     });
     expect(await find({}, { ...env, AEP_TOKEN: 'mine' })).toMatchObject({ token: OWNER });
+    expect(await find({}, { ...env, AEP_TOKEN: 'other' })).toMatchObject({ token: 'other' });
     expect(
       await find({ url: 'http://127.0.0.1:9000' }, { ...env, AEP_TOKEN: 'mine' }),
     ).toMatchObject({ token: 'mine' });
