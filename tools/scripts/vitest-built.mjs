@@ -1,7 +1,7 @@
 // A Vite plugin that has tests load the build. Vite then only transforms the tests, and Node loads
 // the packages by itself.
 import { existsSync, readFileSync } from 'node:fs';
-import { dirname, resolve, sep } from 'node:path';
+import { sep } from 'node:path';
 
 /** Node's own modules can't be spied on or reset, so a test that does either gets the sources. */
 const CHANGES_MODULES = /import \* as (\w+) from '[.@][^]*\bspyOn\(\1,|\bresetModules\(/;
@@ -19,20 +19,16 @@ export function builtModules(alias) {
     name: 'built-modules',
     enforce: 'pre',
     async resolveId(id, importer = '') {
-      const isRelative = id.startsWith('.');
-      if (needsSources(importer)) {
-        // The setup files have loaded the testkit, which has state.
-        if (id.startsWith('@aepkit/testkit')) return undefined;
-        const source = isRelative
-          ? (await this.resolve(id, importer))?.id
-          : alias.find(({ find }) => find.test(id))?.replacement;
-        return source && `${source.replaceAll(sep, '/')}${SOURCE}`;
-      }
-      if (!isRelative) return undefined;
-      const source = resolve(dirname(importer), id).replaceAll(sep, '/');
-      const built = source.replace(/^(.*)\/src\/(.*)\.[jt]s$/, '$1/dist/$2.js');
+      const path = id.startsWith('.')
+        ? (await this.resolve(id, importer))?.id
+        : alias.find(({ find }) => find.test(id))?.replacement;
+      if (path === undefined) return undefined;
+      const source = path.replaceAll(sep, '/');
+      // The setup files have loaded the testkit, which has state.
+      if (needsSources(importer) && !id.startsWith('@aepkit/testkit')) return source + SOURCE;
+      const built = source.replace(/^(.*)\/src\/(.*)\.ts$/, '$1/dist/$2.js');
       // A compiled module has a source map, and a bundle of the same name has none.
-      return existsSync(`${built}.map`) ? built : undefined;
+      return existsSync(`${built}.map`) ? built : source;
     },
   };
 }
