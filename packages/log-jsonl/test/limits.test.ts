@@ -254,12 +254,12 @@ describe('a limit of age', () => {
   it.each(['has room', 'is full'])(
     'applies to an earlier, longer file if the disk %s',
     async (disk) => {
-      const clock = fakeClock();
+      fakeClock();
       const { open } = await setup();
       const before = await open();
       for (const seq of range(0, 10)) {
         await before.append([event(seq)]);
-        await clock.advance(DAY_MS);
+        vi.setSystemTime(Date.now() + DAY_MS);
       }
       await before.close();
       if (disk === 'is full') fillDiskOnce();
