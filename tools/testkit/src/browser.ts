@@ -31,25 +31,28 @@ function isExecutable(path: string): boolean {
   }
 }
 
-function findChromium(): string | undefined {
+function findChromium(names: readonly string[]): string | undefined {
   const { AEPKIT_CHROMIUM = '', PATH = '' } = process.env;
   if (AEPKIT_CHROMIUM !== '') return [AEPKIT_CHROMIUM].find(isExecutable);
 
-  const inPath = PATH.split(delimiter).flatMap((folder) => NAMES.map((name) => join(folder, name)));
+  const inPath = names.flatMap((name) => PATH.split(delimiter).map((folder) => join(folder, name)));
   return [...inPath, ...MAC_APPS].find(isExecutable);
 }
 
 export const NO_CHROMIUM = 'needs Chromium. Install it, or set AEPKIT_CHROMIUM to its path';
-const executablePath = findChromium();
+const fullBrowser = findChromium(NAMES);
+/** The headless shell has no windows to build, which saves about a second for each test. */
+const lightestBrowser = findChromium(['chromium-headless-shell', ...NAMES]);
 
 /** Whether this machine has a browser. Use it as `skipUnless(hasChromium, NO_CHROMIUM)`. */
-export const hasChromium: boolean = executablePath !== undefined;
+export const hasChromium: boolean = fullBrowser !== undefined;
 
-/** Starts a headless browser that reaches only this machine. */
+/** Starts a headless browser that reaches only this machine. Flags or options need the full one. */
 export async function launchBrowser(
   flags: readonly string[] = [],
   options?: Pick<LaunchOptions, 'ignoreDefaultArgs'>,
 ): Promise<Browser> {
+  const executablePath = flags.length > 0 || options !== undefined ? fullBrowser : lightestBrowser;
   if (executablePath === undefined) throw new Error(NO_CHROMIUM);
   return chromium.launch({ executablePath, args: [...FLAGS, ...flags], ...options });
 }
