@@ -24,6 +24,8 @@ export type Setup = [
 export type Stage = Awaited<ReturnType<typeof createStage>>;
 
 const ROOT = join(import.meta.dirname, '../../../..');
+/** As a bundle, it starts in a third of the time that the apps' own commands take. */
+const AEP = join(ROOT, 'apps/cli/bin/aep.js');
 const token = 'a-token-for-these-tests-only';
 
 /** Returns the numbers of the messages that a process has handled. */
@@ -58,10 +60,9 @@ export async function createStage([programName, transport, serverName]: Setup) {
   return {
     async startServer() {
       const name = database === undefined ? serverName : 'collector';
-      const app = join(ROOT, `apps/${name}/bin/aep-${name}.js`);
       server =
         name === 'collector' || name === 'relay'
-          ? launch(app, ['--port', String(port), '--subscriptions', ...flags])
+          ? launch(AEP, [name, '--port', String(port), '--subscriptions', ...flags])
           : launchOwn('server.mjs', { name });
       await server.output(/ready at/);
       return server;
