@@ -10,7 +10,7 @@ import { getPackages } from '@manypkg/get-packages';
 const ROOT = join(import.meta.dirname, '../..');
 const ESLINT = join(ROOT, 'node_modules/eslint/bin/eslint.js');
 const GROUPS = 8;
-/** Each needs up to 2 GB. */
+/** Each needs up to 3 GB, which is more than Node's default heap on a small machine. */
 const MAX_PROCESSES = 4;
 const OUTSIDE_PACKAGES = ['*.js', '*.ts', 'docs', '**/*.md'];
 
@@ -24,7 +24,8 @@ const queue = [...groups.values(), OUTSIDE_PACKAGES].values();
 
 async function work() {
   for (const paths of queue) {
-    const eslint = spawn(process.execPath, [ESLINT, ...paths], { cwd: ROOT, stdio: 'inherit' });
+    const args = ['--max-old-space-size=4096', ESLINT, ...paths];
+    const eslint = spawn(process.execPath, args, { cwd: ROOT, stdio: 'inherit' });
     const [code] = await once(eslint, 'close');
     if (code !== 0) process.exitCode = 1;
   }

@@ -45,7 +45,7 @@ interface Unwritten {
   readonly consumer: Consumer;
 }
 
-/** With the server's own `AEP_TOKEN`, `aep` signs in as the owner, and a program with that token. */
+/** With the server's own `AEP_TOKEN`, `aep` signs in as the owner, but a program uses the token. */
 const OPERATOR: readonly string[] = [OWNER, DEFAULT_TOKEN];
 
 export function belongsTo({ token, customer }: Consumer, caller: Principal): boolean {

@@ -3,7 +3,6 @@ import type { TestEndpoint } from '@aepkit/endpoint/testing';
 import type { Insights } from '@aepkit/model/api';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 
-import { startHistory } from '../../../core/support.js';
 import {
   DAY,
   listSessions,
@@ -13,6 +12,7 @@ import {
   START,
   store,
 } from '../../../core/insights/sessions.js';
+import { startHistory } from '../../../core/support.js';
 
 let seed = 46;
 /** Returns a whole number below `limit`, the same in every run. */
