@@ -26,7 +26,7 @@ export interface OwnerToken {
   readonly token: string;
   /** The endpoint's process id. */
   readonly pid: number;
-  /** The endpoint's `token` setting, as `sha256:` and its hash. */
+  /** The `AEP_TOKEN` that the endpoint was started with, as `sha256:` and its hash. */
   readonly tokenSetting?: string;
 }
 

@@ -142,8 +142,10 @@ export async function prepareEndpoint(configuration: Configuration): Promise<Pre
   const text = await readTokenFile(path, { mayBeMissing: values['token-file'] === undefined });
   const tokenFile = path === undefined ? undefined : await checkTokenFile(path, text, values);
   const tokens = { tokens: parseTokens(text, values.token), areLost: tokenFile?.isLost === true };
+  // A token from the settings file has no reason to be in the shell, and a reload can revoke it.
+  const inherited = configuration.origins.token === 'file' ? undefined : values.token;
   const owner =
-    files.ownerToken === undefined ? undefined : createOwner(files.ownerToken, values.token);
+    files.ownerToken === undefined ? undefined : createOwner(files.ownerToken, inherited);
   const accessOptions = toAccessOptions(values, tokens, owner);
   // The constructor validates the options, which has to happen before the store is opened.
   inTermsOfSettings(() => new Access(accessOptions));

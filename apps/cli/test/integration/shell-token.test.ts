@@ -9,12 +9,17 @@ import { aepIn } from '../support.js';
 
 const SERVERS = { AEP_TOKEN: 'the-token-of-the-server' };
 const CUSTOMERS = { AEP_TOKEN: 'a-hand-made-token-of-a-customer' };
+const NAMESAKE = { AEP_TOKEN: 'a-hand-made-token-named-default' };
+const hashOf = ({ AEP_TOKEN }: typeof SERVERS) => `sha256:${hash('sha256', AEP_TOKEN)}`;
 
 const home = await tempDir();
 const elsewhere = await tempDir();
 const aep = aepIn(home.path);
-const line = `dashboard observe sha256:${hash('sha256', CUSTOMERS.AEP_TOKEN)} prefix=cust-8\n`;
-await writeFile(home.file('tokens'), line, { mode: 0o600 });
+const lines = [
+  `dashboard observe ${hashOf(CUSTOMERS)} prefix=cust-8`,
+  `default observe,control ${hashOf(NAMESAKE)}`,
+];
+await writeFile(home.file('tokens'), `${lines.join('\n')}\n`, { mode: 0o600 });
 const flags = ['--port', '0', '--token-file', home.file('tokens')];
 const collector = aep.start(['collector', ...flags], SERVERS);
 const [url] = await collector.output(/http:\/\/127\.0\.0\.1:\d+/);
@@ -61,3 +66,22 @@ it.each([
     }
   },
 );
+
+it("a lesser token that's named default can't delete the owner's names", async () => {
+  await run('tail --name billing --no-follow', SERVERS);
+  expect((await run('consumers delete billing', NAMESAKE)).stderr).toContain('another token');
+});
+
+it("a token from the settings file, which a reload can revoke, isn't the owner's", async () => {
+  await using other = await tempDir();
+  await writeFile(other.file('aep.toml'), `token = "${hashOf(SERVERS)}"`);
+  const user = aepIn(other.path);
+  const server = user.start(['collector', '--port', '0', '--config', other.file('aep.toml')]);
+  try {
+    await server.output(/ready at/);
+    const { stderr } = await user.call(['erase', 'cust-7', '--yes'], { env: SERVERS });
+    expect(stderr).toContain('only the owner');
+  } finally {
+    await server.stop();
+  }
+});

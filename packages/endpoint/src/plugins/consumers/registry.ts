@@ -3,6 +3,7 @@ import {
   isOutsidePrefixes,
   OWNER,
   type Principal,
+  SCOPES,
   senderOf,
 } from '@aepkit/access/internal/principal';
 import type { Names } from '@aepkit/hub';
@@ -50,7 +51,10 @@ const OPERATOR: readonly string[] = [OWNER, DEFAULT_TOKEN];
 
 export function belongsTo({ token, customer }: Consumer, caller: Principal): boolean {
   const sender = senderOf(caller);
-  const isOperator = OPERATOR.includes(sender) && caller.scopes.has('control');
+  // A line in the token file can have the same name, with fewer rights.
+  const hasAllRights =
+    caller.only === undefined && SCOPES.every((scope) => caller.scopes.has(scope));
+  const isOperator = OPERATOR.includes(sender) && hasAllRights;
   if (token !== sender && !(isOperator && OPERATOR.includes(token))) return false;
   return customer === undefined || !isOutsidePrefixes(caller, customer);
 }
