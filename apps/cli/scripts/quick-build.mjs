@@ -51,6 +51,9 @@ async function runOtherSteps({ folder, script }) {
   await promisify(exec)(steps, { cwd: folder, env: { ...process.env, PATH } });
 }
 
+// A leftover of a deleted source would still satisfy its importers.
+await import('../../../tools/scripts/prune-dist.mjs');
+
 const packages = await readPackages();
 const compiled = [...packages.values()].filter(({ script }) => TSC.test(script));
 await build({
