@@ -6,10 +6,10 @@ import { buildWire, tempDir } from '@aepkit/testkit';
 import fc from 'fast-check';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 
-import { httpTransport } from '../src/http.js';
-import type { Transport } from '../src/index.js';
-import { spoolTransport, type SpoolTransportOptions } from '../src/spool.js';
-import { collect } from './support.js';
+import { httpTransport } from '../../src/http.js';
+import type { Transport } from '../../src/index.js';
+import { spoolTransport, type SpoolTransportOptions } from '../../src/spool.js';
+import { collect } from '../support.js';
 
 type Refusal = readonly [status: number, body: object] | undefined;
 

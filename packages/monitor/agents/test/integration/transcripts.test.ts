@@ -10,13 +10,13 @@ import { needs } from '@aepkit/testkit/system';
 import fc from 'fast-check';
 import { afterEach, expect, it, vi } from 'vitest';
 
-import { PartialLine } from '../src/transcript-lines.js';
+import { PartialLine } from '../../src/transcript-lines.js';
 import {
   findTranscripts,
   readTranscript,
   transcriptAt,
   transcriptLines,
-} from '../src/transcripts.js';
+} from '../../src/transcripts.js';
 
 afterEach(() => {
   vi.unstubAllEnvs().restoreAllMocks();

@@ -9,7 +9,7 @@ import { withResolvers } from '@aepkit/utils';
 import fc from 'fast-check';
 import { expect, it, onTestFinished } from 'vitest';
 
-import { createServer } from '../src/index.js';
+import { createServer } from '../../src/index.js';
 
 const HOME = '/home/kim';
 const TOKEN = 'a-token-for-these-tests';

@@ -4,8 +4,8 @@ import { buildActivity, type Change, findResult, formatResult } from '@aepkit/mo
 import { StreamValidator, validatePayload } from '@aepkit/taxonomy';
 import { expect, it } from 'vitest';
 
-import { TRANSCRIPT_FORMATS } from '../src/transcripts.js';
-import { agents, liveEvents, pastEvents } from './recorded.js';
+import { TRANSCRIPT_FORMATS } from '../../src/transcripts.js';
+import { agents, liveEvents, pastEvents } from '../recorded.js';
 
 /**
  * Agents that were recorded with the same prompts. The others have tests like these in their own
@@ -34,12 +34,12 @@ function storyOf(events: readonly AepEvent[]): string {
 }
 
 // After a change on purpose, record them again with
-// `npx vitest run agents/test/recordings -u`, and read the difference.
+// `npx vitest run integration/recordings -u`, and read the difference.
 it.for(toured)(
   'the hooks and the transcript of $name tell what happened in its recorded session',
   async (agent) => {
     const story = `# From hooks alone\n${storyOf(liveEvents(agent))}\n# From the transcript alone\n${storyOf(await pastEvents(agent))}`;
-    await expect(story).toMatchFileSnapshot(`../../adapters/test/${agent.name}/story.txt`);
+    await expect(story).toMatchFileSnapshot(`../../../adapters/test/${agent.name}/story.txt`);
   },
 );
 

@@ -2,7 +2,7 @@ import { PassThrough, Readable } from 'node:stream';
 
 import { describe, expect, it } from 'vitest';
 
-import type { Message, ServeOptions, StreamResult } from '../src/index.js';
+import type { Message, ServeOptions, StreamResult } from '../../src/index.js';
 import {
   codeOf,
   collect,
@@ -16,7 +16,7 @@ import {
   type Transport,
   TRANSPORTS,
   until,
-} from './support.js';
+} from '../support.js';
 
 const PIECE_BYTES = 65_536;
 const BUFFER_BYTES = 4 * PIECE_BYTES;

@@ -1,7 +1,7 @@
 import { type CursorRecord, encodeRecord, hello, type Uint } from '@aepkit/weida-codec';
 import { describe, expect, it } from 'vitest';
 
-import { Broker, consume, type QueueOptions } from '../src/broker/index.js';
+import { Broker, consume, type QueueOptions } from '../../src/broker/index.js';
 import {
   chunk,
   codeOf,
@@ -17,7 +17,7 @@ import {
   TRANSPORTS,
   until,
   whole,
-} from './support.js';
+} from '../support.js';
 
 async function withQueue(transport?: Transport, options?: QueueOptions) {
   const both = await pair(transport);

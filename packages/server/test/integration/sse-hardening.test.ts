@@ -13,7 +13,7 @@ import { buildSession, buildWire, cuttingProxy } from '@aepkit/testkit';
 import { backgroundTimers } from '@aepkit/utils';
 import { afterEach, beforeAll, describe, expect, it, vi } from 'vitest';
 
-import { body, closeAll, datas, endpoint, messages } from './sse-support.js';
+import { body, closeAll, datas, endpoint, messages } from '../sse-support.js';
 
 const consumers = new Set<Client>();
 afterEach(async () => {

@@ -17,8 +17,8 @@ import { fakeClock } from '@aepkit/testkit/fake-clock';
 import { connectAsync, type IClientOptions, type MqttClient } from 'mqtt';
 import { afterAll, expect, it, onTestFinished, vi } from 'vitest';
 
-import { connect } from '../src/client/index.js';
-import plugin from '../src/plugin.js';
+import { connect } from '../../src/client/index.js';
+import plugin from '../../src/plugin.js';
 
 const dir = await tempDir();
 const { logger, messages: logged } = watchLogger();

@@ -5,8 +5,8 @@ import { withResolvers } from '@aepkit/utils';
 import fc from 'fast-check';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 
-import { type EventLog, memoryLog, type Sharing } from '../src/index.js';
-import { followSessions } from '../src/internal.js';
+import { type EventLog, memoryLog, type Sharing } from '../../src/index.js';
+import { followSessions } from '../../src/internal.js';
 
 beforeEach(() => void vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] }));
 afterEach(() => {

@@ -21,8 +21,8 @@ import { WSContext } from 'hono/ws';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { WebSocket, WebSocketServer } from 'ws';
 
-import { type AepServer, createServer, type ServerOptions } from '../src/index.js';
-import { authorization, FRAMEWORKS, run, snippet, token } from './frameworks.js';
+import { type AepServer, createServer, type ServerOptions } from '../../src/index.js';
+import { authorization, FRAMEWORKS, run, snippet, token } from '../frameworks.js';
 
 const NAMES = Object.keys(FRAMEWORKS) as (keyof typeof FRAMEWORKS)[];
 const modules = {

@@ -4,7 +4,7 @@ import { setImmediate } from 'node:timers/promises';
 
 import { describe, expect, it } from 'vitest';
 
-import { type Identity, type IncomingRequest, WeidaError } from '../src/index.js';
+import { type Identity, type IncomingRequest, WeidaError } from '../../src/index.js';
 import {
   CLIENT_KEY,
   codeOf,
@@ -19,7 +19,7 @@ import {
   textOf,
   TRANSPORTS,
   until,
-} from './support.js';
+} from '../support.js';
 
 const never = new Promise<never>(() => {});
 

@@ -13,8 +13,8 @@ import { tool } from 'ai';
 import fc from 'fast-check';
 import { afterEach, expect, it, vi } from 'vitest';
 
-import { observe } from '../src/index.js';
-import { call, ENTRIES, forgeHistory, inputSchema, mockModel, startApp, text } from './support.js';
+import { observe } from '../../src/index.js';
+import { call, ENTRIES, forgeHistory, inputSchema, mockModel, startApp, text } from '../support.js';
 
 afterEach(() => {
   vi.useRealTimers();
