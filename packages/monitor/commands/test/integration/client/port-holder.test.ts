@@ -46,8 +46,9 @@ it.each([
   expect(requests).toBe(0);
 });
 
-it('without a monitor, aep sessions reads the data folder', async () => {
-  expect((await aep.run(['sessions', '--json'])).stdout).toContain('"stored"');
+it('without a monitor or a token, aep sessions reads the data folder', async () => {
+  expect((await aep.run(['sessions'])).stderr).toContain('unset AEP_TOKEN');
+  expect((await aepIn(home.path).run(['sessions', '--json'])).stdout).toContain('"stored"');
   expect(requests).toBe(0);
 });
 
