@@ -88,7 +88,7 @@ it.each([
   vi.spyOn(process, 'exit').mockImplementation((code) => {
     throw new Error(`exit ${code}`);
   });
-  const freshCopy = `../model.js?${crypto.randomUUID()}`;
+  const freshCopy = `../../model.js?${crypto.randomUUID()}`;
   await expect(import(freshCopy)).rejects.toThrow('exit 1');
   expect(print.mock.lastCall[0]).toContain(Object.keys(mistake)[0]);
   expect(print.mock.lastCall[0]).not.toContain('hunter2');
