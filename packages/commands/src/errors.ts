@@ -13,6 +13,8 @@ interface ErrorHint {
   readonly exitCode?: number;
 }
 
+export const PATH_ADVICE = 'Check the path and its permissions';
+
 const usage = (advice: string): ErrorHint => ({ advice, exitCode: EXIT.usage });
 
 /** Keyed by error name, then code. */
@@ -26,7 +28,7 @@ const HINTS: Readonly<Record<string, Readonly<Record<string, ErrorHint>>>> = {
   },
   JsonlLogsError: {
     missing: usage('To wait for it, leave out --no-follow'),
-    unreadable: usage('Check the path and its permissions'),
+    unreadable: usage(PATH_ADVICE),
     'not-followable': usage('Specify a readable log file'),
     'not-empty': usage('--force replaces an earlier export'),
     'not-replaceable': usage('Choose a new folder'),
@@ -60,16 +62,15 @@ const UNUSABLE_SETTINGS: ReadonlySet<string> = new Set([
   'upstream-unusable',
 ]);
 
-/** Identifies file errors that have no `path`, because they occurred on an open descriptor. */
-const FILE_CODES: ReadonlySet<string> = new Set([
-  'ENOSPC',
-  'EDQUOT',
-  'EFBIG',
-  'EISDIR',
-  'EIO',
-  'EROFS',
-]);
-const FILE_ADVICE = 'Check the path, its permissions and the free space';
+/** These file errors can occur on an open descriptor, and then have no `path`. */
+const FILE_ADVICE: Readonly<Record<string, string>> = {
+  ENOSPC: 'Free some space on its disk',
+  EDQUOT: 'Free some space, or raise your disk quota',
+  EFBIG: 'Check the limit on file sizes, with ulimit -f',
+  EISDIR: PATH_ADVICE,
+  EIO: 'Check the disk',
+  EROFS: 'Choose a folder that can be written to',
+};
 
 /** Converts any error to one with a human-readable message and an exit code. */
 export function toCliError(error: unknown): CliError {
@@ -79,7 +80,7 @@ export function toCliError(error: unknown): CliError {
   }
   const hint = own(HINTS[error.name], errorCode(error) ?? '') as ErrorHint | undefined;
   const { message } = error;
-  const advice = hint?.advice ?? (endsWithFileError(error) ? FILE_ADVICE : undefined);
+  const advice = hint?.advice ?? findFileAdvice(error);
   const exitCode = hint?.exitCode ?? exitCodeOf(error);
   return new CliError(advice === undefined ? message : `${message}. ${advice}`, exitCode);
 }
@@ -90,14 +91,14 @@ function exitCodeOf(error: Error): number {
   return isUsage ? EXIT.usage : EXIT.failure;
 }
 
-/** Whether this is a file system error to which no wrapper has appended its own advice. */
-function endsWithFileError(error: Error): boolean {
+/** Returns advice for a file system error to which no wrapper has appended its own. */
+function findFileAdvice(error: Error): string | undefined {
   const { cause } = error;
   if (isInstance(cause, Error)) {
-    return error.message.endsWith(cause.message) && endsWithFileError(cause);
+    return error.message.endsWith(cause.message) ? findFileAdvice(cause) : undefined;
   }
-  if (!('syscall' in error)) return false;
+  if (!('syscall' in error)) return undefined;
   // Socket and child process errors have a `syscall`, too.
-  if ('address' in error || 'spawnargs' in error) return false;
-  return 'path' in error || FILE_CODES.has(errorCode(error) ?? '');
+  if ('address' in error || 'spawnargs' in error) return undefined;
+  return FILE_ADVICE[errorCode(error) ?? ''] ?? ('path' in error ? PATH_ADVICE : undefined);
 }

@@ -13,6 +13,12 @@ it('an error of the file system gets advice, also inside other errors', () => {
   expect(toCliError(wrapped).message).toContain(ADVICE);
 });
 
+it('only a full disk gets advice about space', () => {
+  const full = Object.assign(new Error('ENOSPC'), { code: 'ENOSPC', syscall: 'write' });
+  expect(toCliError(new Error('cannot save: ENOSPC', { cause: full })).message).toContain('space');
+  expect(toCliError(missing).message).not.toContain('space');
+});
+
 it('an error gets no advice about files if it has its own, or only quotes such an error', () => {
   const advised = new Error(`${missing.message}. Name another one`, { cause: missing });
   expect(toCliError(advised).message).toBe(advised.message);
