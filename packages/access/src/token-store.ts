@@ -86,7 +86,7 @@ export function rotateToken(
   renew: (current: TokenEntry) => Omit<TokenEntry, 'name'>,
 ): Promise<number> {
   return changeTokenFile(file, ({ text, entries }) =>
-    withLine([text], tokenLine({ ...renew(findNewest(entries, name)), name })),
+    withLine([text], tokenLine({ ...renew(findNewest(entries, name, file)), name })),
   );
 }
 
@@ -102,7 +102,7 @@ export function removeToken(
   { keepNewest = false }: { readonly keepNewest?: boolean | undefined } = {},
 ): Promise<number> {
   return changeTokenFile(file, ({ text, entries }) => {
-    const newest = findNewest(entries, name);
+    const newest = findNewest(entries, name, file);
     const isRemoved = (entry: TokenEntry | undefined): boolean =>
       entry?.name === name && !(keepNewest && entry.token === newest.token);
     if (!entries.some(isRemoved)) {
@@ -113,9 +113,11 @@ export function removeToken(
   });
 }
 
-function findNewest(entries: readonly TokenEntry[], name: string): TokenEntry {
+function findNewest(entries: readonly TokenEntry[], name: string, file: string): TokenEntry {
   const newest = entries.findLast((entry) => entry.name === name);
-  if (newest === undefined) throw new TokenStoreError('unknown-name', 'no token has this name');
+  if (newest === undefined) {
+    throw new TokenStoreError('unknown-name', `no token has this name in ${file}`);
+  }
   return newest;
 }
 
