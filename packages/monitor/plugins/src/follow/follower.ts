@@ -8,7 +8,7 @@ import type { Hub } from '@aepkit/hub';
 import { IngestQueue } from '@aepkit/hub/internal';
 import type { Ignored, IgnoredInput, Logger, State, StateDefinition } from '@aepkit/plugin';
 import { delay, errorMessage, own, systemTimers } from '@aepkit/utils';
-import { errorCode } from '@aepkit/utils/files';
+import { errorCode, realPath } from '@aepkit/utils/files';
 
 const RETRY_MS = 500;
 /** Each kind of problem is logged at most this often, in milliseconds. */
@@ -115,7 +115,10 @@ export class Follower {
   }
 
   #report(path: string, note: LogNote): void {
-    const example = relative(this.#options.folder, path);
+    const { folder } = this.#options;
+    // A log is reported by its real path, and a skipped file as it was found.
+    const found = relative(folder, path);
+    const example = found.startsWith('..') ? relative(realPath(folder), path) : found;
     if (note.type === 'invalid' || note.type === 'tail' || note.type === 'skipped-version') {
       const code = note.type === 'invalid' ? note.code : note.type;
       this.skipped += 1;

@@ -1,4 +1,4 @@
-import { appendFile, mkdir, readdir, rename, writeFile } from 'node:fs/promises';
+import { appendFile, mkdir, readdir, rename, symlink, writeFile } from 'node:fs/promises';
 
 import { httpPlugin } from '@aepkit/endpoint';
 import { startPlugins, type TestEndpoint } from '@aepkit/endpoint/testing';
@@ -59,7 +59,8 @@ it('the monitor follows a folder across restarts and rotation, and reads no line
 it('a followed log cannot add to the session of another sender, and its bad lines cost only themselves', async () => {
   await using dir = await tempDir();
   const { logger, until, messages } = watchLogger();
-  await mkdir(dir.file('logs'));
+  await mkdir(dir.file('real'));
+  await symlink(dir.file('real'), dir.file('logs'), 'junction');
   await writeFile(dir.file('logs', 'old.jsonl.gz'), '');
   const monitor = await start(
     { data: dir.file('data'), follow: [dir.file('logs')], 'max-event-bytes': 2048 },
