@@ -47,7 +47,9 @@ jobs:
           curl --proto '=https' -sSf https://sh.rustup.rs | sh -s -- -y --profile minimal
           echo "$HOME/.cargo/bin" >> "$GITHUB_PATH"
       - name: Install Go, which builds nats-server
-        if: matrix.suite == 'test:integration' || (matrix.suite == 'test:slow' && inputs.all)
+        if: >-
+          matrix.suite == 'test:integration' || matrix.suite == 'test:macos' || (matrix.suite ==
+          'test:slow' && inputs.all)
         uses: actions/setup-go@d35c59abb061a4a6fb18e82ac0862c26744d6ab5 # v5.5.0
         with:
           go-version: '1.26'
