@@ -1,4 +1,4 @@
-import { readdirSync, readlinkSync, statSync, symlinkSync } from 'node:fs';
+import { readdirSync, readlinkSync, realpathSync, statSync, symlinkSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 
 import { launchNode, tempDir } from '@aepkit/testkit';
@@ -36,7 +36,7 @@ it('lock works even if a file is opened by another name', async () => {
   symlinkSync(store.path, `${store.path}-link`);
   await expect(openHistory({ path: store.path })).rejects.toMatchObject({
     code: 'locked',
-    message: expect.stringContaining(store.path) as string,
+    message: expect.stringContaining(realpathSync(store.path)) as string,
   });
   await expect(openHistory({ path: `${store.path}-link` })).rejects.toMatchObject({
     code: 'locked',

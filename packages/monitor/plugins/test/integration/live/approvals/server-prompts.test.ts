@@ -6,7 +6,7 @@ import { join } from 'node:path';
 
 import { type AepEvent, createId } from '@aepkit/envelope';
 import { tempDir } from '@aepkit/testkit';
-import { needs } from '@aepkit/testkit/system';
+import { needs, stubShortTmpdir } from '@aepkit/testkit/system';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { WebSocketServer } from 'ws';
 
@@ -20,6 +20,7 @@ const CALL = { turn_id: 't1', tool_name: 'Bash', tool_input: { command: 'make' }
 
 async function startCodex({ hasServer = true, reviewer = 'user' } = {}) {
   needs('Unix sockets');
+  stubShortTmpdir();
   const home = await tempDir();
   onTestFinished(() => home.remove());
   const live = await startLive();

@@ -3,7 +3,7 @@ import { existsSync, readFileSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { findProgram } from '@aepkit/agents/installation/programs';
-import { skipUnless } from '@aepkit/testkit/system';
+import { needs, skipUnless } from '@aepkit/testkit/system';
 import { expect, it, onTestFinished, vi } from 'vitest';
 
 import { loadStartableAgents, startAgent } from '../../../../src/live/launch/start-agent.js';
@@ -63,6 +63,7 @@ it('keys, clicks, pastes and colors pass through, also inside another tmux', SLO
 });
 
 it('a sandbox that can read every file and use sockets cannot reach it', SLOW, async () => {
+  needs('/proc');
   const inSandbox = (...command: string[]) =>
     spawnSync('bwrap', ['--ro-bind', '/', '/', '--dev', '/dev', '--unshare-user', ...command]);
   skipUnless(inSandbox('true').status === 0, 'needs bubblewrap. .ci/run installs it');
@@ -77,6 +78,7 @@ it('a sandbox that can read every file and use sockets cannot reach it', SLOW, a
 });
 
 it('a sandbox cannot find the socket while its server is starting', SLOW, async () => {
+  needs('/proc');
   const sandbox = '--ro-bind / / --dev /dev --unshare-user --cap-drop ALL';
   const hasSandbox = spawnSync('bwrap', [...sandbox.split(' '), 'true']).status === 0;
   skipUnless(hasSandbox, 'needs bubblewrap. .ci/run installs it');
@@ -109,7 +111,7 @@ it("passes on the person's flags unchanged", SLOW, async () => {
 });
 
 it('never connects through a link whose process id has been reused', SLOW, async () => {
-  skipUnless(process.platform === 'linux', 'needs /proc');
+  needs('/proc');
   const { home, data, shop, started } = await createHome();
   const socket = await start(data, shop);
   const { pid } = await started();
