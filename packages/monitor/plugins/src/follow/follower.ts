@@ -3,6 +3,7 @@ import { stat } from 'node:fs/promises';
 import { relative } from 'node:path';
 
 import { type Principal, senderOf } from '@aepkit/access';
+import { isInFolder } from '@aepkit/agents/folders';
 import { followLogs, isLogPositions, type LogNote, type LogPositions } from '@aepkit/commands/logs';
 import type { Hub } from '@aepkit/hub';
 import { IngestQueue } from '@aepkit/hub/internal';
@@ -96,6 +97,9 @@ export class Follower {
   async #follow(): Promise<void> {
     const { folder, maxLineBytes, positions } = this.#options;
     if (!(await stat(folder)).isDirectory()) throw new Error('it is not a folder');
+    // A log is reported by its real path, and a skipped file as it was found.
+    const realFolder = realPath(folder);
+    const toName = (path: string) => relative(isInFolder(path, folder) ? folder : realFolder, path);
     const events = followLogs(folder, {
       from: 'oldest',
       maxLineBytes,
@@ -104,7 +108,7 @@ export class Follower {
         load: () => Promise.resolve(positions.value?.logs ?? {}),
         save: (logs) => this.#save(logs),
       },
-      onNote: (path, note) => this.#report(path, note),
+      onNote: (path, note) => this.#report(path, toName(path), note),
     });
     for await (const event of events) await this.#queue.add(event);
   }
@@ -114,11 +118,7 @@ export class Follower {
     if (await this.#queue.flush()) await this.#options.positions.save({ logs });
   }
 
-  #report(path: string, note: LogNote): void {
-    const { folder } = this.#options;
-    // A log is reported by its real path, and a skipped file as it was found.
-    const found = relative(folder, path);
-    const example = found.startsWith('..') ? relative(realPath(folder), path) : found;
+  #report(path: string, example: string, note: LogNote): void {
     if (note.type === 'invalid' || note.type === 'tail' || note.type === 'skipped-version') {
       const code = note.type === 'invalid' ? note.code : note.type;
       this.skipped += 1;
