@@ -66,7 +66,7 @@ const UNUSABLE_SETTINGS: ReadonlySet<string> = new Set([
 const FILE_ADVICE: Readonly<Record<string, string>> = {
   ENOSPC: 'Free some space on its disk',
   EDQUOT: 'Free some space, or raise your disk quota',
-  EFBIG: 'Check the limit on file sizes, with ulimit -f',
+  EFBIG: 'Check the limits on file sizes, of your account and of its disk',
   EISDIR: PATH_ADVICE,
   EIO: 'Check the disk',
   EROFS: 'Choose a folder that can be written to',
