@@ -5,7 +5,7 @@ import { promisify } from 'node:util';
 
 import { findAgentProcess, parseProcess, processScope } from '@aepkit/agents/process';
 import { tempDir } from '@aepkit/testkit';
-import { skipUnless } from '@aepkit/testkit/system';
+import { needs, skipUnless } from '@aepkit/testkit/system';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 
 import { findPane } from '../../../../src/live/terminal/find-pane.js';
@@ -22,11 +22,10 @@ const WITH_DISPLAY = `Xvfb -displayfd 3 -nolisten tcp -nolisten unix -terminate 
 until [ -s display ]; do sleep 0.1; done; DISPLAY=:$(cat display) exec "$@"`;
 
 const locate = (name: string): string =>
-  process.platform === 'linux'
-    ? spawnSync('sh', ['-c', `command -v ${name}`], { encoding: 'utf8' }).stdout.trim()
-    : '';
+  spawnSync('sh', ['-c', `command -v ${name}`], { encoding: 'utf8' }).stdout.trim();
 
 async function createStage(...programs: string[]) {
+  needs('the programs of Linux');
   const hasAll = ['tmux', 'ps', ...programs].every((name) => locate(name) !== '');
   skipUnless(hasAll, `needs ${['tmux', ...programs].join(' and ')}. .ci/run installs them`);
   const dir = await tempDir();
