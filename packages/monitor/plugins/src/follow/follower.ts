@@ -1,9 +1,8 @@
 import { hash } from 'node:crypto';
 import { stat } from 'node:fs/promises';
-import { relative } from 'node:path';
+import { join, relative, sep } from 'node:path';
 
 import { type Principal, senderOf } from '@aepkit/access';
-import { isInFolder } from '@aepkit/agents/folders';
 import { followLogs, isLogPositions, type LogNote, type LogPositions } from '@aepkit/commands/logs';
 import type { Hub } from '@aepkit/hub';
 import { IngestQueue } from '@aepkit/hub/internal';
@@ -97,9 +96,6 @@ export class Follower {
   async #follow(): Promise<void> {
     const { folder, maxLineBytes, positions } = this.#options;
     if (!(await stat(folder)).isDirectory()) throw new Error('it is not a folder');
-    // A log is reported by its real path, and a skipped file as it was found.
-    const realFolder = realPath(folder);
-    const toName = (path: string) => relative(isInFolder(path, folder) ? folder : realFolder, path);
     const events = followLogs(folder, {
       from: 'oldest',
       maxLineBytes,
@@ -108,7 +104,7 @@ export class Follower {
         load: () => Promise.resolve(positions.value?.logs ?? {}),
         save: (logs) => this.#save(logs),
       },
-      onNote: (path, note) => this.#report(path, toName(path), note),
+      onNote: (path, note) => this.#report(path, note),
     });
     for await (const event of events) await this.#queue.add(event);
   }
@@ -118,7 +114,8 @@ export class Follower {
     if (await this.#queue.flush()) await this.#options.positions.save({ logs });
   }
 
-  #report(path: string, example: string, note: LogNote): void {
+  #report(path: string, note: LogNote): void {
+    const example = toName(this.#options.folder, path);
     if (note.type === 'invalid' || note.type === 'tail' || note.type === 'skipped-version') {
       const code = note.type === 'invalid' ? note.code : note.type;
       this.skipped += 1;
@@ -160,4 +157,13 @@ export class Follower {
     this.#warnedAt.set(kind, performance.now());
     this.#options.logger.warn({ folder: this.#options.folder, code, ...info }, message);
   }
+}
+
+/**
+ * Returns a path relative to the followed folder. A skipped file is reported as it was found, and a
+ * log by its real path, which changes if the folder is a link that gets a new target.
+ */
+function toName(folder: string, path: string): string {
+  const isAsFound = join(path, sep).startsWith(join(folder, sep));
+  return relative(isAsFound ? folder : realPath(folder), path);
 }

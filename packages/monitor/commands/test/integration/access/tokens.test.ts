@@ -1,3 +1,4 @@
+import { realpathSync } from 'node:fs';
 import { chown, readFile, stat, writeFile } from 'node:fs/promises';
 
 import { ownerTokenFile } from '@aepkit/history/storage/data-folder';
@@ -69,7 +70,7 @@ it('a rotation is refused for an unknown name, another person, or without a new 
   const text = `ci emit sha256:${'0'.repeat(64)} expires=2999-01-01T00:00:00Z\n`;
   await writeFile(home.file(DATA, 'tokens'), text, { mode: 0o600 });
   for (const [flags, problem] of [
-    ['other --rotate', home.file(DATA, 'tokens')],
+    ['other --rotate', `no token has this name in ${realpathSync(home.file(DATA, 'tokens'))}`],
     ['ci --rotate', 'Add --expires'],
     ['ci --rotate --expires 2d --person kim', 'different person'],
   ]) {

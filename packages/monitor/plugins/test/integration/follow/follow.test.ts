@@ -61,7 +61,7 @@ it('a followed log cannot add to the session of another sender, and its bad line
   const { logger, until, messages } = watchLogger();
   await mkdir(dir.file('real'));
   await symlink(dir.file('real'), dir.file('logs'), 'junction');
-  await writeFile(dir.file('logs', 'old.jsonl.gz'), '');
+  await writeFile(dir.file('logs', '..old.jsonl.gz'), '');
   const monitor = await start(
     { data: dir.file('data'), follow: [dir.file('logs')], 'max-event-bytes': 2048 },
     logger,
@@ -93,7 +93,7 @@ it('a followed log cannot add to the session of another sender, and its bad line
     expect.arrayContaining([
       expect.objectContaining({ origin: dir.file('logs'), count: 2, example: 'a.jsonl:2' }),
       expect.objectContaining({ sender: 'plugin:follow', reason: 'rejected: session-taken' }),
-      expect.objectContaining({ unit: 'path', example: 'old.jsonl.gz' }),
+      expect.objectContaining({ unit: 'path', example: '..old.jsonl.gz' }),
     ]),
   );
   expect(JSON.stringify(monitor.host.ignored.list())).not.toContain('secret words');
